@@ -8,6 +8,7 @@ import { namespaceMissing } from "../checks/rules/validity/namespaces.ts";
 import { unknownKind } from "../checks/rules/validity/unknownKind.ts";
 import type { SourceLocation } from "../repository/deployers/applyUnit.ts";
 import { isDeferred } from "../unit/plan/fate.ts";
+import { getSubject } from "../unit/plan/dataLoss.ts";
 import { foldProblems } from "../unit/plan/foldProblems.ts";
 import type { FindingOccurrence } from "../unit/plan/listedFindings.ts";
 import { describeOpenChanges, selectUncountedFiles } from "../unit/plan/openChanges.ts";
@@ -41,7 +42,7 @@ const maxLinesOnWrongCluster = 14;
  */
 export function printTextReport(run: PlanRun, useColor: boolean): string {
   const styles = createTextStyles(useColor);
-  const plans = foldProblems(run.plans, false);
+  const plans = foldProblems(run.plans, "terminal");
   const groups = groupFindingsByCause(plans);
   const groupsByFirstFinding = new Map(groups.map((group) => [group[0].finding, group]));
   const printedServerMessages = new Set<string>();
@@ -103,17 +104,17 @@ function formatFindingGroup(
     command && (printedCommands.has(command.line) ? `To ${command.purpose}, run the command above` : describeAdvisedCommand(command));
   if (command !== undefined) printedCommands.add(command.line);
   const prefix = `${styles.strong(`${formatLocation(run, plan, finding)}:`)} ${styles.severity(severity, `${severity}:`)}`;
+  const object = getSubject(finding);
   const listedCount = countedCodes.has(code) ? 0 : maxListedRepeatFindings;
   const formatRepeat = (repeat: FindingOccurrence): string => {
     const unitSuffix = repeat.plan === plan || repeat.finding.unitName === undefined ? "" : ` of ${describeUnit(repeat.plan)}`;
-    const subject = repeat.finding.object === undefined ? describeUnit(repeat.plan) : formatObjectKey(repeat.finding.object) + unitSuffix;
+    const repeatedObject = getSubject(repeat.finding);
+    const subject = repeatedObject === undefined ? describeUnit(repeat.plan) : formatObjectKey(repeatedObject) + unitSuffix;
     return `${formatLocation(run, repeat.plan, repeat.finding)}: note: the same for ${sanitizeLine(subject)}`;
   };
   return [
     `${prefix} ${styles.strong(sanitizeLine(composeFindingHeadline(finding)))} ${styles.faint(`[${code}]`)}`,
-    ...(finding.object === undefined
-      ? []
-      : [styles.faint(`  ${sanitizeLine(`${formatObjectKey(finding.object)} ${printPath(finding.path)}`)}`)]),
+    ...(object === undefined ? [] : [styles.faint(`  ${sanitizeLine(`${formatObjectKey(object)} ${printPath(finding.path)}`)}`)]),
     ...(plan.environment === undefined ? [] : [styles.faint(`  in ${sanitizeLine(plan.environment)}`)]),
     ...formatCodeFrame(plan.texts.redactedLines(file), range, {
       gutter: styles.faint,

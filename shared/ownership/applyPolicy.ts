@@ -169,6 +169,8 @@ export interface PrunePolicy {
   readonly keepAnnotation: string;
   /** Set if `keepAnnotation` can be added to the live object by hand, because the deployer does not remove it. */
   readonly keepsManualAnnotation?: true | undefined;
+  /** The edit that keeps the object, once the deployer has applied it. Absent if no edit of a manifest does. */
+  readonly protection?: Protection | undefined;
   /** Why the object is deleted, if the reason is not its absence from the apply unit's files. */
   readonly cause?: string;
   /** Set if the deletion depends on a race: a sentence that says which. */
@@ -181,6 +183,15 @@ export interface PrunePolicy {
   readonly origin?: string;
   /** Set if it does harm that the object stays: the harm, and its cure. */
   readonly leftover?: { readonly consequence: string; readonly advice: string; readonly severity?: Severity } | undefined;
+}
+
+/** `target`: the manifest to edit is the object's own, or that of the object whose deletion takes it along. */
+export interface Protection {
+  readonly target: "object" | "owner";
+  /** What the edit does, to follow "Undo, and first": "suspend the HelmRelease". */
+  readonly action: string;
+  /** A field with `options` holds a comma-separated list, to which they are added. */
+  readonly fields: readonly ({ readonly keys: readonly string[] } & ({ readonly value: Value } | { readonly options: readonly string[] }))[];
 }
 
 export interface PrunedObject extends PrunePolicy {

@@ -36,6 +36,12 @@ const messagePrefixesByVerdict = {
 
 export type FindingVerdict = keyof typeof messagePrefixesByVerdict;
 
+export interface ObjectName {
+  readonly kind: string;
+  readonly namespace: string | undefined;
+  readonly name: string;
+}
+
 /** The parts of a finding's message. Code reads these; it never parses the message. */
 export interface FindingStatement {
   readonly verdict: FindingVerdict;
@@ -49,6 +55,11 @@ export interface FindingStatement {
   readonly command?: AdvisedCommand | undefined;
   /** The apply, or the obvious way to make it succeed, destroys stored data. The verdict `losesData` implies this. */
   readonly dataLoss?: boolean | undefined;
+  /**
+   * The objects that the apply destroys, where those may not be the finding's own: a renamed object is reported at its successor, and a
+   * reinstall at its HelmRelease. A loss of data lists only those that hold data.
+   */
+  readonly lostObjects?: readonly ObjectName[] | undefined;
   /** What forcing this conflict would destroy. While it is set, no finding of the same apply advises force. */
   readonly forceDamage?: string | undefined;
   /** Set if the advice is to force the apply: what remains of it if force would do damage. */

@@ -126,7 +126,7 @@ export async function startLspClient(reader: MessageReader, writer: MessageWrite
         diagnostics: { refreshSupport: true },
         codeLens: { refreshSupport: true },
         configuration: true,
-        workspaceEdit: { documentChanges: true },
+        workspaceEdit: { documentChanges: true, resourceOperations: ["create", "rename"] },
       },
       textDocument: {
         ...(options.pulls === false ? {} : { diagnostic: { relatedDocumentSupport: false } }),

@@ -8,6 +8,7 @@ import { composeMessageWithCommand, type Severity } from "../../../shared/owners
 import { formatObjectKey } from "../../../shared/ownership/words.ts";
 import { getDisplayName, toSlashes } from "../../io/files/findFiles.ts";
 import type { NotCheckedReason, SourceLocation } from "../../repository/deployers/applyUnit.ts";
+import { getSubject } from "../../unit/plan/dataLoss.ts";
 import { foldProblems } from "../../unit/plan/foldProblems.ts";
 import { describeOtherClusters, isForOtherCluster } from "../../unit/plan/otherCluster.ts";
 import { describeOutOfScope, listOutOfScope } from "../../unit/plan/scope.ts";
@@ -46,7 +47,7 @@ export const notCheckedCode = "not-checked";
  * `countsOutOfScope` adds one annotation for all that is out of scope, for formats without a summary line.
  */
 export function listAnnotations(run: PlanRun, countsOutOfScope = false): readonly CiAnnotation[] {
-  const plans = foldProblems(run.plans);
+  const plans = foldProblems(run.plans, "annotations");
   const runDrafts = listRunDrafts(plans).filter(({ code }) => countsOutOfScope || code !== "out-of-scope");
   const countByIdentity = new Map<string, number>();
 
@@ -120,9 +121,13 @@ function listAnnotationDrafts(plan: Plan): readonly AnnotationDraft[] {
 function listObjectDrafts(planned: PlannedObject): readonly AnnotationDraft[] {
   const { object, action, findings, notChecked, verified, file, range } = planned;
   const name = formatObjectKey(object);
-  const drafts: AnnotationDraft[] = findings
-    .flatMap((finding) => draftFinding(finding, name + printPath(finding.path)))
-    .map((draft) => ({ ...draft, message: `${draft.message} (${name})`, isDeletion: action === "delete" }));
+  const drafts: AnnotationDraft[] = findings.flatMap((finding) =>
+    draftFinding(finding, name + printPath(finding.path)).map((draft) => ({
+      ...draft,
+      message: `${draft.message} (${formatObjectKey(getSubject(finding) ?? object)})`,
+      isDeletion: action === "delete",
+    })),
+  );
   if (verified?.accepted === false)
     drafts.push(asError(draftStatement("dry-run", planned, name, [verified.summary, ...verified.details].join(" "))));
   if (notChecked !== undefined && action !== "outOfScope") drafts.push(draftNotChecked({ ...notChecked, file, range }, name));

@@ -10,14 +10,14 @@ import { invalidValues } from "../../checks/rules/deployment/invalidValues.ts";
 import { brokenReference, predecessorCollision } from "../../checks/rules/deployment/references.ts";
 import { removesObject } from "../../checks/rules/removals/removesObject.ts";
 import { podResources, podSecurity } from "../../checks/rules/validity/podAdmission.ts";
-import { losesData } from "../../unit/plan/dataLoss.ts";
+import { findRestatedLosses, getSubject, isCertainLoss, losesData } from "../../unit/plan/dataLoss.ts";
 import type { FindingOccurrence } from "../../unit/plan/listedFindings.ts";
 import { describeOpenChanges } from "../../unit/plan/openChanges.ts";
 import { describeOtherClusters } from "../../unit/plan/otherCluster.ts";
 import { describeOutOfScope } from "../../unit/plan/scope.ts";
 import { countActions, describeDeferredChanges, formatActionCounts, listFindings, summarize } from "../../unit/plan/summary.ts";
 import { groupUnitsByVerdict } from "../../unit/plan/verdicts.ts";
-import type { Plan, PlannedObject } from "../../unit/types/plan.ts";
+import type { Plan } from "../../unit/types/plan.ts";
 import type { CheckOptions } from "../arguments.ts";
 import type { PlanRun } from "../model.ts";
 import { describeFailures } from "../textReport.ts";
@@ -130,7 +130,7 @@ function printHeadline(
     .filter(Boolean)
     .join("; ");
   const losses = listFindings(plans).filter(losesData);
-  const lossVerb = losses.some(({ verdict, isDeferred }) => verdict === "losesData" && !isDeferred) ? "will" : "may";
+  const lossVerb = losses.some(isCertainLoss) ? "will" : "may";
   if (counts.fail > 0) {
     const failures = describeFailures(plans, (count) => formatCount(count, "object"));
     return `### ${failures}${losses.length > 0 ? ` and ${lossVerb} lose data` : ""}${details && `; ${details}`}`;
@@ -152,8 +152,10 @@ function describeRestarts(plans: readonly Plan[]): readonly string[] {
 function listItems(run: PlanRun): readonly CommentItem[] {
   const otherAnnotations = listAnnotations(run).filter(({ statement }) => statement !== undefined);
   const annotationGroups = groupBy(otherAnnotations, ({ code, severity, statement }) => `${code} ${severity} ${statement}`);
+  const restatedLosses = findRestatedLosses(run.plans);
+  const findingGroups = groupFindingsByCause(run.plans).filter((group) => !group.every(({ finding }) => restatedLosses.has(finding)));
   return [
-    ...groupFindingsByCause(run.plans).map((group) => toFindingItem(run, group)),
+    ...findingGroups.map((group) => toFindingItem(run, group)),
     ...[...annotationGroups.values()].map(toAnnotationItem),
   ];
 }
@@ -170,11 +172,8 @@ function toFindingItem({ repositoryRoots }: PlanRun, group: FindingGroup): Comme
 }
 
 function describeSubject({ plan, finding }: FindingOccurrence, firstPlan: Plan): string {
-  if (finding.object === undefined || finding.code === invalidValues.code) return plan.unit.name;
-  // The deletion of a renamed object is reported at its successor.
-  const isReplaced = ({ removal }: PlannedObject): boolean =>
-    removal?.successor?.kind === finding.object.kind && removal.successor.name === finding.object.name;
-  const { object } = (finding.code === removesObject.code && plan.objects.find(isReplaced)) || finding;
+  const object = getSubject(finding);
+  if (object === undefined || finding.code === invalidValues.code) return plan.unit.name;
   const isUnitClear = plan.environment === undefined && (plan === firstPlan || finding.unitName === undefined);
   return formatObjectKey(object) + (isUnitClear ? "" : ` of ${plan.unit.name}`);
 }

@@ -6,6 +6,7 @@ import { isList, isMap, listScalars, stringAt, type Value } from "../../../share
 import { computeSpanningEdit } from "../../../shared/manifest/applyEdits.ts";
 import { endOfLine, startOfLine } from "../../../shared/manifest/lineIndex.ts";
 import type { Range } from "../../../shared/manifest/model.ts";
+import type { KeyPath } from "../../../shared/manifest/setValue.ts";
 import { fieldAt, parseLocatedObjects } from "../../repository/deployers/locatedFields.ts";
 import { getFields, type LocatedValue, listItems, locateValue, parseIfValid } from "../../repository/render/locatedValues.ts";
 
@@ -16,6 +17,9 @@ export interface Edit {
   readonly range: Range | undefined;
   /** The map keys that lead to the value, without list indexes. Empty for a whole document, and for a text that is no YAML. */
   readonly keys: readonly string[];
+  /** Where the value is or would be in the two versions, starting with the index of its document. Empty for a text that is no YAML. */
+  readonly formerPath: KeyPath;
+  readonly path: KeyPath;
   readonly before: Value | undefined;
   readonly after: Value | undefined;
   /** The document around the value, as it was unless it is new. */
@@ -24,14 +28,14 @@ export interface Edit {
   readonly documentRange: Range | undefined;
 }
 
-type Scope = Pick<Edit, "file" | "keys" | "document" | "documentRange"> & { readonly text: string };
+type Scope = Pick<Edit, "file" | "keys" | "formerPath" | "path" | "document" | "documentRange"> & { readonly text: string };
 
 /** A whole file may be one line. */
 const maxRangeLength = 200;
 
 /** A text is undefined where the file does not exist. */
 export function listEdits(file: string, formerText: string | undefined, text: string | undefined): readonly Edit[] {
-  const scope = { file, text: text ?? "", keys: [], document: undefined, documentRange: undefined };
+  const scope = { file, text: text ?? "", keys: [], formerPath: [], path: [], document: undefined, documentRange: undefined };
   const before = parseDocuments(file, formerText ?? "")?.map(({ value }) => value);
   const after = parseDocuments(file, scope.text);
   const edits =
@@ -47,7 +51,7 @@ export function listSpecEdits(file: string, text: string, offset: number, liveSp
   const spec = fieldAt(document, "spec");
   if (document === undefined || spec === undefined) return [];
   return compareValues(
-    { file, text, keys: ["spec"], document: document.value, documentRange: locateValue(document).value },
+    { file, text, keys: ["spec"], formerPath: [], path: [], document: document.value, documentRange: locateValue(document).value },
     liveSpec,
     spec,
   );
@@ -64,7 +68,8 @@ function findDocument(file: string, text: string, offset: number): LocatedValue 
   return parseDocuments(file, text)?.find((document) => locateValue(document).value.end > offset);
 }
 
-function parseDocuments(file: string, text: string): readonly LocatedValue[] | undefined {
+/** Undefined if the text is no YAML. */
+export function parseDocuments(file: string, text: string): readonly LocatedValue[] | undefined {
   // A chart's template may parse by accident.
   if (!/\.(?:ya?ml|json)$|Kustomization$/.test(file) || (/[\\/]templates[\\/]/.test(file) && text.includes("{{"))) return undefined;
   return parseIfValid(() => parseLocatedObjects(file, text));
@@ -75,7 +80,7 @@ function compareValues(scope: Scope, before: Value | undefined, after: LocatedVa
   if (isList(before) && (isList(after.value) || after.value === null)) return compareItems(scope, before, listItems(after), after);
   if (isMap(before) ? isMap(after.value) || after.value === null : before === undefined && isMap(after.value) && after.value.size > 0) {
     const [formerFields, fields] = [isMap(before) ? before : new Map<string, Value>(), getFields(after)];
-    const enter = (name: string): Scope => ({ ...scope, keys: [...scope.keys, name] });
+    const enter = (name: string): Scope => ({ ...descend(scope, name, name), keys: [...scope.keys, name] });
     const locateRemoval = createGapLocator(scope.text, after);
     let previous: LocatedValue | undefined;
     const removals = [...formerFields].flatMap(([name, value]) => {
@@ -113,24 +118,31 @@ function compareItems(
       }
     }
   }
-  const enter = (document: Value, item: LocatedValue | undefined): Scope =>
-    list ? scope : { ...scope, document, documentRange: item && locateValue(item).value };
-  const locateRemoval = createGapLocator(scope.text, list);
+  const indexesByItem = new Map<LocatedValue | undefined, number>(after.map((item, index) => [item, index]));
   let previous: LocatedValue | undefined;
+  function enter(document: Value, item: LocatedValue | undefined, formerIndex: number): Scope {
+    const itemScope = descend(scope, formerIndex, indexesByItem.get(item) ?? (indexesByItem.get(previous) ?? -1) + 1);
+    return list ? itemScope : { ...itemScope, document, documentRange: item && locateValue(item).value };
+  }
+  const locateRemoval = createGapLocator(scope.text, list);
   const changes = before.flatMap((value, index) => {
     const item = partners.get(index);
     previous = item ?? previous;
     return item === undefined
-      ? { ...enter(value, item), range: locateRemoval(previous), before: value, after: undefined }
-      : compareValues(enter(value, item), value, item);
+      ? { ...enter(value, item, index), range: locateRemoval(previous), before: value, after: undefined }
+      : compareValues(enter(value, item, index), value, item);
   });
   const additions = [...added].map((item) => ({
-    ...enter(item.value, item),
+    ...enter(item.value, item, before.length),
     range: locateChange(scope.text, undefined, item),
     before: undefined,
     after: item.value,
   }));
   return [...changes, ...additions];
+}
+
+function descend(scope: Scope, formerKey: string | number, key: string | number): Scope {
+  return { ...scope, formerPath: [...scope.formerPath, formerKey], path: [...scope.path, key] };
 }
 
 /** Locates a value with its key; in a block of text, such as embedded values, the changed line. */

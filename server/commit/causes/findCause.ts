@@ -6,7 +6,6 @@ import type { Range } from "../../../shared/manifest/model.ts";
 import { removesObject } from "../../checks/rules/removals/removesObject.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";
 import { listFolderAndAncestors, toSlashes } from "../../io/files/findFiles.ts";
-import { toWorkingTreePath } from "../../io/files/mounts.ts";
 import { listUnitAndAncestors } from "../../repository/catalog/unitFinder.ts";
 import type { ApplyUnit, SourceLocation } from "../../repository/deployers/applyUnit.ts";
 import { getObjectId, type ObjectId } from "../../repository/deployers/objectId.ts";
@@ -26,6 +25,7 @@ import {
   isProjectEdit,
   weighForDeletion,
 } from "./evidence.ts";
+import { renderFormerUnit } from "./formerUnit.ts";
 
 export interface ChangeSinceBase extends Sides {
   readonly formerTexts: FormerTexts;
@@ -33,7 +33,9 @@ export interface ChangeSinceBase extends Sides {
 }
 
 /** `note` says what the line no longer shows. */
-export type Cause = SourceLocation & { readonly note?: string | undefined; readonly mayBeSecret?: boolean };
+export type Cause = SourceLocation & { readonly note?: string | undefined; readonly mayBeSecret?: boolean; readonly edit?: Edit };
+
+export type CauseFinder = (finding: PlanFinding, planned: PlannedObject | undefined) => Cause | undefined;
 
 interface CauseContext {
   readonly change: ChangeSinceBase | undefined;
@@ -47,8 +49,8 @@ interface CauseContext {
 export async function createCauseFinder(
   run: PredictedUnit,
   { change, edits: allEdits, texts, causesByDeletedObject }: CauseContext,
-): Promise<(finding: PlanFinding, planned: PlannedObject | undefined) => Cause | undefined> {
-  const former = change && run.objects.some(({ removal }) => removal) ? await renderFormerUnit(change, run.unit) : undefined;
+): Promise<CauseFinder> {
+  const former = change && run.objects.some(({ removal }) => removal) ? await renderFormerUnit(change, change.findFormerUnit(run.unit)) : undefined;
   const declarations = listUnitAndAncestors(run.unit).map(({ declaredAt }) => declaredAt);
   const inputFiles = new Set([...run.texts.files, ...(former?.files ?? []), ...declarations.map(({ file }) => file)]);
   const edits = allEdits.filter((edit) => inputFiles.has(edit.file) || dropsDocument(edit) || isProjectEdit(edit));
@@ -77,7 +79,7 @@ export async function createCauseFinder(
     const isRemoval = before !== undefined && after === undefined;
     const note = isRemoval ? `${keys.length === 0 ? "a document" : "an entry"} was removed here` : undefined;
     const isIdentity = !isRemoval && /^(?:name|namespace|path|releaseName|targetNamespace)$/.test(keys.at(-1) ?? "");
-    if (range !== undefined) return { file, range, note, mayBeSecret: !isIdentity || keys.some((key) => /values|helm/.test(key)) };
+    if (range !== undefined) return { file, range, note, edit, mayBeSecret: !isIdentity || keys.some((key) => /values|helm/.test(key)) };
     if (!isDeleted(file)) return undefined;
     const referrer = findHeaviest(allEdits, (other) => Number(other.range !== undefined && dropsPath(other, file, repositoryRoot)));
     return toCause(referrer);
@@ -102,10 +104,14 @@ export async function createCauseFinder(
     if (edit !== undefined && isDeleted(edit.file) && run.unit.declaration !== undefined) {
       const { file, range } = run.unit.declaredAt;
       const note = `${toSlashes(path.relative(repositoryRoot ?? "", edit.file))} was deleted`;
-      return { file, range: locateSourcePath(file, texts.get(file) ?? "", range.start) ?? range, note };
+      return { file, range: locateSourcePath(file, texts.get(file) ?? "", range.start) ?? range, note, edit };
     }
     // What a renamed object takes along belongs with the finding at its new name.
-    const successor = objectsById.get(getObjectId(object))?.removal?.successor;
+    const removed = objectsById.get(getObjectId(object));
+    const successor = removed?.removal?.successor;
+    // Nothing lists a deleted template of a release without a deployer object, so the finding stays where it is.
+    if (edit !== undefined && isDeleted(edit.file) && removed !== undefined && successor === undefined)
+      return { file: removed.file, range: removed.range, edit };
     const renamed =
       successor && run.objects.find((one) => !one.removal && one.object.kind === successor.kind && one.object.name === successor.name);
     return renamed?.findings.find(({ code }) => code === removesObject.code);
@@ -155,27 +161,6 @@ function findDeletedObject(
     return objects.find(({ removal }) => removal?.successor?.kind === kind && removal.successor.name === name)?.object;
   const chain = collectReachable([planned.object], (key) => [objectsById.get(getObjectId(key))?.removal?.owner ?? key]);
   return [...chain].at(-1);
-}
-
-/** Renders a unit in the base, to learn its files and where each object came from. Undefined if not all of that is known. */
-async function renderFormerUnit({ base, revision, findFormerUnit }: ChangeSinceBase, unit: ApplyUnit) {
-  const formerUnit = findFormerUnit(unit);
-  if (formerUnit === undefined || formerUnit.source.kind === "files" || formerUnit.source.kind === "unavailable") return undefined;
-  const rendered = await base
-    .index([formerUnit])
-    .then(() => base.render(formerUnit, { trace: "objects" }))
-    .catch(() => undefined);
-  if (rendered === undefined || rendered.rendering.refusal !== undefined) return undefined;
-  const { files, objects } = rendered.rendering;
-  const origins = objects.map(({ value, sources }) => ({ ...readObjectKey(value), file: sources.get("")?.file ?? "" }));
-  return {
-    files: [...files.keys()].map((file) => toWorkingTreePath(revision, file)),
-    findOrigin({ kind, name, namespace }: ObjectKey): string | undefined {
-      const namesakes = origins.filter((origin) => origin.name === name && origin.kind === kind);
-      const origin = namesakes.find((one) => one.namespace === namespace) ?? namesakes[0];
-      return origin && toWorkingTreePath(revision, origin.file);
-    },
-  };
 }
 
 /** Lists a file, and the folders whose kustomizations include it or that hold it. */

@@ -7,19 +7,27 @@ import { removesObject } from "../../checks/rules/removals/removesObject.ts";
 import { hasIgnoreComment } from "../../checks/rules/suppression.ts";
 import { readTextFile } from "../../io/files/regularFile.ts";
 import type { ObjectId } from "../../repository/deployers/objectId.ts";
+import { losesData } from "../../unit/plan/dataLoss.ts";
 import { addSourceTexts } from "../../unit/plan/sourceTexts.ts";
 import { isUnitFailure, listFindings } from "../../unit/plan/summary.ts";
 import type { PlanFinding, PlannedObject, PredictedUnit } from "../../unit/types/plan.ts";
+import type { LossRemedies } from "../../unit/types/remedies.ts";
 import type { UnitTree } from "../selection/unitTree.ts";
 import { type Edit, listEdits, listSpecEdits } from "./edits.ts";
-import { type Cause, type ChangeSinceBase, createCauseFinder, isAt } from "./findCause.ts";
+import { type Cause, type CauseFinder, type ChangeSinceBase, createCauseFinder, isAt } from "./findCause.ts";
+import { createRemedyFinder, type RemedyFinder } from "./findRemedies.ts";
 
 const maxFileBytes = 1024 * 1024;
 
-export function createCauseLocator(head: UnitTree, change: ChangeSinceBase | undefined): (run: PredictedUnit) => Promise<PredictedUnit> {
+/** With `offersFixes`, each loss of data also gets its remedies. */
+export function createCauseLocator(head: UnitTree, change: ChangeSinceBase | undefined, offersFixes: boolean): (run: PredictedUnit) => Promise<PredictedUnit> {
   const texts = new Map<string, string>();
   const causesByDeletedObject = new Map<ObjectId, Cause | undefined>();
   const getEditsSinceBase = memoize(listEditsSinceBase);
+  const getRemedyFinder = memoize(async (sides: ChangeSinceBase): Promise<RemedyFinder> => {
+    const { revision, formerTexts } = sides;
+    return createRemedyFinder(sides, { root: revision.root, formerTexts, texts, edits: await getEditsSinceBase(sides) }, readText);
+  });
 
   async function readText(file: string): Promise<string | undefined> {
     const text = texts.get(file) ?? head.inputTexts.get(file) ?? (await readTextFile(file, maxFileBytes).catch(() => undefined));
@@ -42,15 +50,30 @@ export function createCauseLocator(head: UnitTree, change: ChangeSinceBase | und
     return edits.filter((edit) => stringAt(edit.document, "kind") === stringAt(deployer.value, "kind") && isAsBuilt(edit));
   }
 
+  async function findRemedies(run: PredictedUnit, findCause: CauseFinder): Promise<ReadonlyMap<PlanFinding, LossRemedies>> {
+    const remediesByFinding = new Map<PlanFinding, LossRemedies>();
+    if (!offersFixes || change === undefined) return remediesByFinding;
+    const findRemediesOf = await getRemedyFinder(change);
+    for (const planned of [undefined, ...run.objects])
+      for (const finding of (planned ?? run).findings.filter(losesData)) {
+        const cause = hasCause(finding) ? findCause(finding, planned) : undefined;
+        remediesByFinding.set(finding, await findRemediesOf(run, finding, planned, cause));
+      }
+    return remediesByFinding;
+  }
+
   return async (run) => {
-    if (!listFindings([run]).some(hasCause)) return run;
+    if (!listFindings([run]).some((finding) => hasCause(finding) || losesData(finding))) return run;
     const edits = await (change ? getEditsSinceBase(change) : listEditsSinceSync(run));
     if (run.unit.declaration !== undefined) await readText(run.unit.declaredAt.file);
     const findCause = await createCauseFinder(run, { change, edits, texts, causesByDeletedObject });
     for (const { file } of listFindings([run]).filter(hasCause)) await readText(file);
+    const remediesByFinding = await findRemedies(run, findCause);
     const causeFiles = new Set<string>();
     /** Undefined if a comment at the blamed line ignores the finding. */
-    function locate<F extends PlanFinding>(finding: F, planned?: PlannedObject): F | undefined {
+    function locate<F extends PlanFinding>(predicted: F, planned?: PlannedObject): F | undefined {
+      const remedies = remediesByFinding.get(predicted);
+      const finding = remedies === undefined ? predicted : { ...predicted, remedies };
       const cause = hasCause(finding) || (planned?.removal && finding.severity === "warning") ? findCause(finding, planned) : undefined;
       const blamed = cause ?? finding;
       if (hasIgnoreComment(texts.get(blamed.file) ?? "", finding.code, blamed.range)) {
@@ -60,9 +83,11 @@ export function createCauseLocator(head: UnitTree, change: ChangeSinceBase | und
       if (cause === undefined || (cause.file === finding.file && cause.range.start === finding.range.start && !cause.note)) return finding;
       const { file, range, note, mayBeSecret } = cause;
       causeFiles.add(file);
+      // The loss of a renamed object is found at its successor, which loses nothing.
+      const isAtSuccessor = finding.code === removesObject.code && losesData(finding);
       const related = [
         ...(note === undefined ? [] : [{ message: note, file, range }]),
-        ...(planned === undefined || planned.removal || isAt(finding, file, range)
+        ...(planned === undefined || planned.removal || isAtSuccessor || isAt(finding, file, range)
           ? []
           : [{ message: `it affects ${formatObjectKey(planned.object)}`, file: finding.file, range: finding.range }]),
         ...finding.related,
@@ -84,7 +109,7 @@ export function createCauseLocator(head: UnitTree, change: ChangeSinceBase | und
       const { file, range } = (planned.removal && located[0]) ?? planned;
       return { ...planned, file, range, findings: located, ...(isWaived && { isFailureWaived: true as const }) };
     });
-    if (causeFiles.size === 0) return run;
+    if (causeFiles.size === 0) return remediesByFinding.size === 0 ? run : { ...run, findings, objects };
     const newTexts = new Map<string, string>();
     for (const file of causeFiles) newTexts.set(file, (await readText(file)) ?? "");
     // A file that was saved meanwhile has other offsets than the plan.

@@ -139,7 +139,7 @@ export function createOwnershipService(workspace: Workspace, serviceOptions: Ser
       const isReported = (unitId: string): boolean => !contextIds.has(unitId);
       const checkSharedCreations = createDuplicateCreationCheck(planner.getRuleConfig);
       const hasOnlyEmptyInputs = flags && areAllInputsEmpty(inputs);
-      const locateCauses = createCauseLocator(planner, change);
+      const locateCauses = createCauseLocator(planner, change, !flags);
       async function* finish(run: PredictedUnit): AsyncIterable<Plan> {
         const environment = nameEnvironment(run.unit);
         const plan = checkSharedCreations({ ...toPlan(await locateCauses(run)), ...(environment && { environment }) });

@@ -6,6 +6,8 @@ export interface ClientAbilities {
   /** The client supports pull diagnostics with refresh; otherwise diagnostics are pushed. */
   readonly pullsDiagnostics: boolean;
   readonly supportsVersionedEdits: boolean;
+  /** An edit may create and rename files. */
+  readonly supportsFileOperations: boolean;
   /** The client supports `workspace/configuration`. */
   readonly supportsConfiguration: boolean;
   readonly watchesFiles: boolean;
@@ -29,6 +31,7 @@ export function readClientAbilities({ capabilities, initializationOptions }: Ini
     // Without refresh support, pulled diagnostics would not update when the live object arrives.
     pullsDiagnostics: textDocument?.diagnostic !== undefined && workspace?.diagnostics?.refreshSupport === true,
     supportsVersionedEdits: workspace?.workspaceEdit?.documentChanges === true,
+    supportsFileOperations: (["create", "rename"] as const).every((kind) => workspace?.workspaceEdit?.resourceOperations?.includes(kind)),
     supportsConfiguration: workspace?.configuration === true,
     watchesFiles: workspace?.didChangeWatchedFiles?.dynamicRegistration === true,
     options,

@@ -55,6 +55,7 @@ export function handleCodeActions(context: LspHandlerContext): void {
     const range = fromProtocolRange(document, params.range);
     const fixes = (await session.fixesAt(uri, range))
       .filter(({ copies, refusal }) => (copies ?? refusal) === undefined || clientAbilities.isOwnExtension)
+      .filter(({ fileOperations }) => fileOperations === undefined || clientAbilities.supportsFileOperations)
       .map((fix) => toCodeAction(document, fix, params.context.diagnostics, clientAbilities));
     const removal = await session.getUnownedFields(uri, { offset: range.start, skipsRendering: true, skipsCommands });
     const fieldsInRange = removal?.fields.filter((field) => field.state !== "locked" && rangesTouch(field.range, range)) ?? [];

@@ -4,6 +4,8 @@ import { pathToFileURL } from "node:url";
 import {
   type CodeAction,
   CodeActionKind,
+  type CreateFile,
+  type RenameFile,
   type CodeLens,
   type Diagnostic,
   DiagnosticSeverity,
@@ -33,7 +35,7 @@ import { type PreviewTarget, previewApplyCommand } from "../../../shared/protoco
 import { buildWriteDiff } from "../../checks/printers/explainWrite.ts";
 import { getViewObjectId, toLineRange } from "../../unit/plan/viewIds.ts";
 import type { DryRunReport } from "../../unit/types/plan.ts";
-import type { DryRunProposal, ExplainedWrite, LocatedFix, LocatedLens, ShownFinding } from "../../unit/types/session.ts";
+import type { FileOperation, DryRunProposal, ExplainedWrite, LocatedFix, LocatedLens, ShownFinding } from "../../unit/types/session.ts";
 import type { ClientAbilities } from "./abilities.ts";
 
 export function toProtocolRange(document: TextDocument, { start, end }: Range): ProtocolRange {
@@ -125,7 +127,7 @@ export function toCodeAction(
     kind: CodeActionKind.QuickFix,
     diagnostics: diagnostics.filter((diagnostic) => resolvedDiagnosticKeys.has(getDiagnosticKey(diagnostic))),
     isPreferred: fix.preferred,
-    ...(fix.edits.length > 0 && toCodeActionEdit(document, fix, client)),
+    ...((fix.edits.length > 0 || fix.furtherFiles?.length || fix.fileOperations) && toCodeActionEdit(document, fix, client)),
     ...(copies !== undefined && { command: { title, command: copyToClipboardCommand, arguments: [{ text: copies, ...copyParams }] } }),
     ...(refusal !== undefined && { command: { title, command: explainRefusalCommand, arguments: [toSanitizedLine(refusal)] } }),
   };
@@ -159,10 +161,10 @@ export function toProtocolEdits(document: TextDocument, { edits }: Pick<LocatedF
 
 export function toCodeActionEdit(
   document: TextDocument,
-  fix: Pick<LocatedFix, "edits" | "version" | "otherFile" | "furtherFiles">,
+  fix: Pick<LocatedFix, "edits" | "version" | "otherFile" | "furtherFiles" | "fileOperations">,
   client: ClientAbilities,
 ): Pick<CodeAction, "edit"> {
-  const { otherFile, furtherFiles = [] } = fix;
+  const { otherFile, furtherFiles = [], fileOperations } = fix;
   const documentChanges = [
     { editedDocument: otherFile ? toEditedDocument(otherFile) : document, version: otherFile ? null : fix.version, edits: fix.edits },
     ...furtherFiles.map((file) => ({ editedDocument: toEditedDocument(file), version: null, edits: file.edits })),
@@ -170,8 +172,18 @@ export function toCodeActionEdit(
     textDocument: { uri: editedDocument.uri, version },
     edits: toProtocolEdits(editedDocument, { edits }),
   }));
+  if (fileOperations !== undefined) {
+    // The open file may be one that is renamed, and then has no edits under its old name.
+    const textEdits = documentChanges.filter(({ edits }) => edits.length > 0);
+    return { edit: { documentChanges: [...fileOperations.map(toResourceOperation), ...textEdits] } };
+  }
   const changes = Object.fromEntries(documentChanges.map(({ textDocument, edits }) => [textDocument.uri, edits]));
   return { edit: client.supportsVersionedEdits ? { documentChanges } : { changes } };
+}
+
+function toResourceOperation({ path, renamedFrom }: FileOperation): CreateFile | RenameFile {
+  const uri = pathToFileURL(path).href;
+  return renamedFrom === undefined ? { kind: "create", uri } : { kind: "rename", oldUri: pathToFileURL(renamedFrom).href, newUri: uri };
 }
 
 /** The document of a file that a fix edits, with the text that the edits apply to. */

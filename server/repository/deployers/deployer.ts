@@ -194,7 +194,7 @@ export interface IgnoreList {
 }
 
 export interface CascadingDeletion {
-  readonly policy: Pick<PrunePolicy, "tool" | "keepAnnotation" | "race" | "preventPruneAdvice" | "sparedBy">;
+  readonly policy: Pick<PrunePolicy, "tool" | "keepAnnotation" | "race" | "preventPruneAdvice" | "protection" | "sparedBy">;
   /** The objects that the owner manages. Undefined if it does not list them, or they are in another cluster. */
   readonly managedObjectKeys: readonly ObjectKey[] | undefined;
   /** How many objects the owner manages, if it says so apart from that list. */

@@ -159,7 +159,7 @@ export function createRemovalFindings(
       const finding = listFindingsIn(file, appliedFile).find(({ range }) => containsOffset(range, offset));
       const removal = getRemovals(appliedFile).find(({ key }) => key === finding?.object);
       if (finding === undefined || removal === undefined) return undefined;
-      const markdown = explainPrunedObject(removal).map(escapeMarkdown).join("  \n");
+      const markdown = escapeMarkdown(explainPrunedObject(removal));
       return { markdown, range: finding.range, actions: [], fixes: [], fixLinksOffset: offset };
     },
     describeDeletions(appliedFile) {

@@ -1,8 +1,11 @@
-/** Names the data that plans lose, for the places that have room for a few words only. */
+/** Says which objects a set of findings loses. Every surface that names a loss asks here, so that they all name the same objects, once. */
 
-import type { ObjectKey } from "../../io/cluster/ports.ts";
-import { getObjectId } from "../../repository/deployers/objectId.ts";
-import type { Plan, PlanFinding, PlannedObject } from "../types/plan.ts";
+import { groupBy } from "../../../shared/fieldpath/collections.ts";
+import type { ObjectName } from "../../../shared/ownership/finding.ts";
+import { formatObjectKey } from "../../../shared/ownership/words.ts";
+import { reinstallsRelease } from "../../checks/rules/removals/reinstallsRelease.ts";
+import { removesObject } from "../../checks/rules/removals/removesObject.ts";
+import type { Plan, PlanFinding } from "../types/plan.ts";
 import { getStoredKey, listFindings } from "./summary.ts";
 
 export function losesData({ verdict, severity }: Pick<PlanFinding, "verdict" | "severity">): boolean {
@@ -19,29 +22,64 @@ export interface DataLoss {
 export function findDataLoss(plans: readonly Plan[], findings: readonly PlanFinding[] = listFindings(plans)): DataLoss | undefined {
   const losses = new Set(findings.filter(losesData));
   if (losses.size === 0) return undefined;
-  const objects = plans.flatMap((plan) => plan.objects);
-  const keys = objects
-    .filter((planned) => planned.findings.some((finding) => losses.has(finding)))
-    .flatMap((planned) => planned.uninstalledKeys ?? findLostObject(planned, objects));
-  const isClaim = ({ kind }: ObjectKey): boolean => kind === "PersistentVolumeClaim";
-  const names = [...keys.filter(isClaim), ...keys].map(
-    (key) => `${isClaim(key) ? "claim" : key.kind} ${[key.namespace, key.name].filter(Boolean).join("/")}`,
-  );
-  const unitNames = plans.flatMap((plan) => (plan.findings.some((finding) => losses.has(finding)) ? `the data of ${plan.unit.name}` : []));
-  const [first = "data", ...others] = new Set([...names, ...unitNames]);
+  const isClaim = ({ kind }: ObjectName): boolean => kind === "PersistentVolumeClaim";
+  const names = listLostObjects(plans, [...losses])
+    .toSorted((a, b) => Number(isClaim(b)) - Number(isClaim(a)))
+    .map((object) => formatObjectKey(isClaim(object) ? { ...object, kind: "claim" } : object));
+  const isUnnamedLoss = (finding: PlanFinding): boolean => losses.has(finding) && finding.lostObjects === undefined;
+  const unitNames = plans.flatMap((plan) => (plan.findings.some(isUnnamedLoss) ? `the data of ${plan.unit.name}` : []));
+  const [first = "data", ...others] = [...names, ...new Set(unitNames)];
   return {
     subject: others.length === 0 ? first : `${first} and ${others.length} more`,
-    isCertain: [...losses].some(({ verdict, isDeferred }) => verdict === "losesData" && !isDeferred),
+    isCertain: [...losses].some(isCertainLoss),
   };
 }
 
-/** The loss of a renamed object is reported at the object that takes its place. */
-function findLostObject(planned: PlannedObject, objects: readonly PlannedObject[]): ObjectKey {
-  const id = getObjectId(planned.object);
-  const predecessor = planned.removal
-    ? undefined
-    : objects.find(({ removal }) => removal?.successor && getObjectId(removal.successor) === id);
-  return getStoredKey(predecessor ?? planned);
+export function isCertainLoss({ verdict, isDeferred }: PlanFinding): boolean {
+  return verdict === "losesData" && !isDeferred;
+}
+
+/** Lists the distinct objects that these findings of the plans destroy, in the order of the findings. */
+export function listLostObjects(plans: readonly Plan[], findings: readonly PlanFinding[]): readonly ObjectName[] {
+  const objects = findings.flatMap((finding) => finding.lostObjects ?? findOwnObject(plans, finding) ?? []);
+  // A chart may leave out the namespace, which another finding knows from the live object.
+  return [...groupBy(objects, ({ kind, name }) => `${kind} ${name}`).values()].flatMap((namesakes) => {
+    const namespaces = new Set(namesakes.flatMap(({ namespace }) => namespace || []));
+    const [{ kind, name }] = namesakes;
+    return (namespaces.size === 0 ? [undefined] : [...namespaces]).map((namespace) => ({ kind, namespace, name }));
+  });
+}
+
+function findOwnObject(plans: readonly Plan[], finding: PlanFinding): ObjectName | undefined {
+  if (finding.object === undefined || finding.object.namespace !== undefined) return finding.object;
+  for (const { objects } of plans) {
+    const planned = objects.find(({ findings }) => findings.some((other) => other === finding));
+    if (planned !== undefined) return getStoredKey(planned);
+  }
+  return finding.object;
+}
+
+/** The object that a report names beside a finding. The loss of a renamed object is reported at its successor, which loses nothing. */
+export function getSubject({ code, lostObjects, object }: PlanFinding): ObjectName | undefined {
+  return (code === removesObject.code ? lostObjects?.[0] : undefined) ?? object;
+}
+
+/**
+ * Finds the warnings of a reinstall whose lost objects all have a finding of their own in the same file.
+ * The HelmRelease and the objects of its release are in different plans, so both report the loss.
+ */
+export function findRestatedLosses(plans: readonly Plan[]): ReadonlySet<PlanFinding> {
+  const losses = listFindings(plans).filter(losesData);
+  const ownLossesByFile = groupBy(
+    losses.filter(({ code }) => code !== reinstallsRelease.code),
+    ({ file }) => file,
+  );
+  function isRestated(reinstall: PlanFinding): boolean {
+    const ownLosses = ownLossesByFile.get(reinstall.file)?.filter((loss) => isCertainLoss(loss) || !isCertainLoss(reinstall)) ?? [];
+    const names = new Set(listLostObjects(plans, ownLosses).map(formatObjectKey));
+    return reinstall.lostObjects?.every((object) => names.has(formatObjectKey(object))) === true;
+  }
+  return new Set(losses.filter((loss) => loss.code === reinstallsRelease.code && isRestated(loss)));
 }
 
 /** Such as "Data loss: claim wiki/data". */

@@ -3,52 +3,85 @@
 import { groupBy } from "../../../shared/fieldpath/collections.ts";
 import { composeFindingHeadline, composeMessageWithCommand, rewordFinding } from "../../../shared/ownership/finding.ts";
 import { formatCount, formatList, formatObjectKey } from "../../../shared/ownership/words.ts";
+import { recreatesObject } from "../../checks/rules/removals/recreatesObject.ts";
 import { reinstallsRelease } from "../../checks/rules/removals/reinstallsRelease.ts";
 import { removesObject } from "../../checks/rules/removals/removesObject.ts";
 import type { Plan, PlannedFinding } from "../types/plan.ts";
+import { findRestatedLosses, getSubject, isCertainLoss, listLostObjects, losesData } from "./dataLoss.ts";
+
+/** The terminal groups repeated findings by itself. The editor prints related information in the hover, which must stay short. */
+type Output = "editor" | "annotations" | "terminal";
 
 /**
- * Folds the deletions at one location into the gravest, whatever their units. With `foldsRepeats`, so are the findings there that say the
- * same of several objects of a unit. The others become its related information.
+ * Folds the deletions at one location into the gravest, whatever their units. Except in the terminal, so are the findings there that say
+ * the same of several objects of a unit. The others become its related information.
  */
-export function foldProblems(plans: readonly Plan[], foldsRepeats = true): readonly Plan[] {
+export function foldProblems(plans: readonly Plan[], output: Output = "editor"): readonly Plan[] {
   function getCauseKey(finding: PlannedFinding): unknown {
     const { code, severity, file, range, detail, isDeferred, managers, unitName, verdict } = finding;
     const place = [severity, file, range.start, isDeferred].join("\n");
-    if (code === removesObject.code || code === reinstallsRelease.code) return `${place} ${verdict === "keeps"}`;
-    return foldsRepeats && managers.length === 0 ? [place, code, unitName, detail].join("\n") : finding;
+    if (isDeletion(finding)) return `${place} ${verdict === "keeps"}`;
+    return output !== "terminal" && managers.length === 0 ? [place, code, unitName, detail].join("\n") : finding;
   }
+  const restated = findRestatedLosses(plans);
   const findings = plans.flatMap(({ objects }) => objects.flatMap((planned) => planned.findings)).sort((a, b) => rankLoss(b) - rankLoss(a));
-  const groups = [...groupBy(findings, getCauseKey).values()];
+  const distinctFindings = findings.filter((finding) => !restated.has(finding));
+  const groups = [...groupBy(distinctFindings, getCauseKey).values()];
   if (groups.length === findings.length) return plans;
   const othersByFirst = new Map(groups.map(([first, ...others]) => [first, others]));
   return plans.map((plan) => {
     function toProblems(finding: PlannedFinding): readonly PlannedFinding[] {
       const others = othersByFirst.get(finding);
-      return others === undefined ? [] : [others.length === 0 ? finding : fold(finding, others, plan.texts.files)];
+      if (others === undefined) return [];
+      if (others.length === 0) return [finding];
+      return [losesData(finding) ? foldLoss(finding, others, plans, plan, output) : foldOthers(finding, others, plan)];
     }
     return { ...plan, objects: plan.objects.map((planned) => ({ ...planned, findings: planned.findings.flatMap(toProblems) })) };
   });
+}
+
+function isDeletion(finding: PlannedFinding): boolean {
+  const { code } = finding;
+  return code === removesObject.code || code === reinstallsRelease.code || (code === recreatesObject.code && losesData(finding));
 }
 
 function rankLoss({ verdict, dataLoss }: PlannedFinding): number {
   return Number(dataLoss === true) + Number(verdict === "losesData");
 }
 
-/** `knownFiles` are those in which the plan of `first` can show a place. */
-function fold(first: PlannedFinding, others: readonly PlannedFinding[], knownFiles: readonly string[]): PlannedFinding {
-  const formatName = ({ object, unitName }: PlannedFinding): string =>
-    formatObjectKey(object) + (unitName === undefined || unitName === first.unitName ? "" : ` of ${unitName}`);
-  const losses = others.filter(({ dataLoss }) => dataLoss).map(formatName);
-  const names = [
-    losses.length > 0 ? `the data of ${formatList(losses)}` : [],
-    others.length > losses.length ? formatCount(others.length - losses.length, "more object") : [],
-  ].flat();
-  const related = others.map((other) => {
-    const { file, range } = other.related.findLast((note) => knownFiles.includes(note.file)) ?? other;
-    const message = other.detail === first.detail ? `the same for ${formatName(other)}` : composeFindingHeadline(other);
-    return { file, range, message: composeMessageWithCommand({ message, command: other.dataLoss ? other.command : undefined }) };
-  });
-  const notes = [...(first.notes ?? []), `It also affects ${names.join(", and ")}`];
-  return { ...rewordFinding(first, { notes }), related: [...first.related, ...related] };
+/** The message names only objects that lose data. What is merely deleted with them is related information. */
+function foldLoss(first: PlannedFinding, others: readonly PlannedFinding[], plans: readonly Plan[], plan: Plan, output: Output): PlannedFinding {
+  const [otherLosses, deletions] = [others.filter(losesData), others.filter((other) => !losesData(other))];
+  const lostObjects = listLostObjects(plans, [first, ...otherLosses]);
+  const namedObjects = new Set(listLostObjects(plans, [first]).map(formatObjectKey));
+  const furtherNames = lostObjects.map(formatObjectKey).filter((name) => !namedObjects.has(name));
+  const verb = otherLosses.every(isCertainLoss) ? "is" : "may be";
+  const notes = [...(first.notes ?? []), ...(furtherNames.length === 0 ? [] : [`The data of ${formatList(furtherNames)} ${verb} lost too`])];
+  const related =
+    output === "editor"
+      ? summarizeDeletions(first, deletions, plans)
+      : [...otherLosses, ...deletions].map((other) => toRelated(first, other, plan));
+  return { ...rewordFinding(first, { notes, lostObjects }), related: [...first.related, ...related] };
+}
+
+function summarizeDeletions({ file, range }: PlannedFinding, deletions: readonly PlannedFinding[], plans: readonly Plan[]): PlannedFinding["related"] {
+  const names = listLostObjects(plans, deletions).map(formatObjectKey);
+  const verb = deletions.every(({ verdict }) => verdict === "changes") ? "also deletes" : "may also delete";
+  return names.length === 0 ? [] : [{ file, range, message: `it ${verb} ${formatList(names)}` }];
+}
+
+function foldOthers(first: PlannedFinding, others: readonly PlannedFinding[], plan: Plan): PlannedFinding {
+  // A reinstall is about the objects of its release, so its HelmRelease is not one more.
+  const count = others.filter(({ code }) => code !== reinstallsRelease.code).length;
+  const notes = [...(first.notes ?? []), ...(count === 0 ? [] : [`It also affects ${formatCount(count, "more object")}`])];
+  return { ...rewordFinding(first, { notes }), related: [...first.related, ...others.map((other) => toRelated(first, other, plan))] };
+}
+
+/** `plan` is that of `first`, which can show a place only in its own files. */
+function toRelated(first: PlannedFinding, other: PlannedFinding, { texts }: Plan): PlannedFinding["related"][number] {
+  const { file, range } = other.related.findLast((note) => texts.files.includes(note.file)) ?? other;
+  const unitSuffix = other.unitName === undefined || other.unitName === first.unitName ? "" : ` of ${other.unitName}`;
+  const name = formatObjectKey(getSubject(other) ?? other.object) + unitSuffix;
+  const message = other.detail === first.detail ? `the same for ${name}` : composeFindingHeadline(other);
+  return { file, range, message: composeMessageWithCommand({ message, command: other.dataLoss ? other.command : undefined }) };
 }

@@ -67,6 +67,7 @@ export function planRemovedObjects(
         owner: removal.owner,
         sparedBy: removal.sparedBy,
         successor,
+        protection: removal.protection,
         cascades: removal.cascades === true,
         ...(key.kind === "CustomResourceDefinition" && {
           definedKind: `${stringAt(live, "spec", "group")}/${stringAt(live, "spec", "names", "kind")}`,

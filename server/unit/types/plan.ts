@@ -37,6 +37,7 @@ import type { ComparisonFacts, Fate } from "../../repository/deployers/unitRun.t
 import type { DisablingChartValue } from "../../repository/render/helm/disablingValue.ts";
 import type { ChangedFile } from "./changedFiles.ts";
 import type { UnitLinks } from "./links.ts";
+import type { LossRemedies } from "./remedies.ts";
 import type { FileEdits, LocatedUnownedField } from "./unowned.ts";
 
 export interface Plan {
@@ -254,6 +255,7 @@ export interface PlannedObject extends SourceLocation, Partial<ObjectOutcome> {
     /** The new object that takes its place. */
     readonly successor: ObjectKey | undefined;
     readonly cascades: boolean;
+    readonly protection?: PrunePolicy["protection"];
     /** For a CRD, as in "example.com/Widget". */
     readonly definedKind?: string;
   };
@@ -298,6 +300,8 @@ export interface PlannedFinding extends Finding, SourceLocation {
   readonly isPreexisting?: true;
   /** The finding's quick fixes, in menu order. Present if `PlanOptions.fixes` is set, and for a finding of the commit. */
   readonly fixes?: readonly PlannedFix[];
+  /** For a loss of data in the editor's plan of a change. */
+  readonly remedies?: LossRemedies;
 }
 
 /** A finding that belongs to no object. Its `path` is empty. */

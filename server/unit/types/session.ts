@@ -150,7 +150,15 @@ export interface LocatedFix extends Omit<PlannedFix, "file" | "text" | "drawback
   readonly findings: readonly LocatedFinding[];
   /** The file that `edits` change, if it is not the file for which fixes were requested. */
   readonly otherFile?: Omit<FileEdits, "edits">;
+  /** The files to create or rename before the edits are made. */
+  readonly fileOperations?: readonly FileOperation[];
   readonly version: number;
+}
+
+/** Creates an empty file, unless another one is renamed to it. */
+export interface FileOperation {
+  readonly path: string;
+  readonly renamedFrom: string | undefined;
 }
 
 /** The short-lived session in which a service plans a unit. */

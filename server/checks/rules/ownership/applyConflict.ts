@@ -207,6 +207,8 @@ function wasAppliedByOtherDeployer(snapshot: Snapshot, owner: ManagedFieldsEntry
   const { applier, live, object, kind } = snapshot;
   const isDeployer = ["release", "deployer"].includes(getTypicalKind(owner));
   if (owner.operation !== "Apply" || !isDeployer || live.state !== "live") return false;
+  // That deployer sent its own rendering, and taking its name would not make a chart's objects part of its state.
+  if (snapshot.rendered !== undefined) return false;
   if (!applier.decided || getTypicalKind({ ...owner, manager: applier.manager }) !== "program") return false;
   if (live.live.managedFields.some((entry) => isApplyEntryOf(applier.manager, entry))) return false;
   return [...iteratePaths(computeAppliedLeafFields([object.value], kind))].every((path) => hasAtOrBelow(owner.fields, path));

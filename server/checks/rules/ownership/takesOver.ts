@@ -73,6 +73,15 @@ function describeFieldOverwrite(snapshot: Snapshot, conflict: FieldConflict): Fi
     const risk = mayBeRewritten(snapshot, conflict) ? `. If that is written again, ${snapshot.policy?.comparison?.consequence}` : "";
     return { verdict: "changes", detail: `overwrite ${fieldName}, which ${ownerNames} set (${changeText})${risk}` };
   }
+  const doubtfulUnit = snapshot.otherUnits?.find(
+    (unit) => unit.presence === "unknown" && managers.every(({ manager }) => unit.managers.includes(manager)),
+  );
+  // Its entry in managedFields outlives a unit that was deleted or no longer lists the object.
+  if (doubtfulUnit !== undefined)
+    return {
+      verdict: "changes",
+      detail: `overwrite ${fieldName}, which ${ownerNames} set (${changeText}). If ${doubtfulUnit.name} still applies this object, it will undo that`,
+    };
   if (typeof live !== "number" || typeof sent !== "number")
     return { verdict: "changesRepeatedly", detail: `overwrite ${fieldName} until ${ownerNames} writes it again (${changeText})` };
   const [verb, reverseVerb] = sent < live ? ["cut", "raises"] : ["raise", "lowers"];

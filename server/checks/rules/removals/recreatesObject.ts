@@ -4,7 +4,7 @@ import type { Snapshot } from "../../../../shared/ownership/snapshot.ts";
 import { findInvalidFields } from "../../../../shared/ownership/validation/invalidFields.ts";
 import { formatOwnerNames, formatShortFieldPath } from "../../../../shared/ownership/words.ts";
 import { listInvalidPaths } from "../../../../shared/ownership/writes/decisiveWrite.ts";
-import { describeDataLostByDeletion } from "../advice/dataLoss.ts";
+import { describeDataLostByDeletion, readObjectName } from "../advice/dataLoss.ts";
 import type { Rule } from "../rule.ts";
 import { explainInvalidField } from "../validity/invalidField.ts";
 
@@ -39,8 +39,9 @@ export const recreatesObject: Rule = {
     const failsToCreate = getFinalApplyOutcome(snapshot).verdict === "refused";
     const effect = `delete ${losesData ? `this ${snapshot.object.kind}` : "the object"} and ${failsToCreate ? "fail to create it" : "create it again"}`;
     const verdict = losesData ? "losesData" : "changes";
+    const lostObjects = [readObjectName(live)];
     if (refusedSnapshot === undefined) {
-      const statement = { path: fieldPath("kind"), verdict, detail: `${effect}: ${because}` } as const;
+      const statement = { path: fieldPath("kind"), verdict, lostObjects, detail: `${effect}: ${because}` } as const;
       report(
         losesData ? { ...statement, advice: "Undo that change, or back up the data first" } : { ...statement, severity: "information" },
       );
@@ -51,6 +52,7 @@ export const recreatesObject: Rule = {
       // A field has one finding, and the invalid field then has the error.
       path: failsToCreate ? fieldPath("kind") : invalidPath,
       verdict,
+      lostObjects,
       detail: `${effect}: ${describeRefusal(refusedSnapshot)}. ${because}`,
       advice: "To keep it, correct the value or remove force",
     });

@@ -23,11 +23,12 @@ export const reinstallsRelease: Rule = {
   check({ reinstall, live: answer }, _prediction, report) {
     if (reinstall === undefined || getUpToDateLiveObject(answer) === undefined) return;
     const { release, newNamespace, keys, reason, advice, deletedObjects } = reinstall;
-    const namesWithData = deletedObjects
+    const lostObjects = deletedObjects
       .filter(({ key, live }) =>
         live === undefined ? ["PersistentVolumeClaim", "Namespace"].includes(key.kind) : describeDataLostByDeletion(live) !== undefined,
       )
-      .map(({ key }) => formatObjectKey(key));
+      .map(({ key }) => key);
+    const namesWithData = lostObjects.map(formatObjectKey);
     const losesData = namesWithData.length > 0;
     const detail =
       newNamespace === undefined
@@ -36,6 +37,7 @@ export const reinstallsRelease: Rule = {
     report({
       path: fieldPath(...keys),
       verdict: losesData ? "losesData" : "changes",
+      lostObjects,
       detail,
       advice,
     });

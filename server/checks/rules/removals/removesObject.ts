@@ -5,7 +5,7 @@ import type { AdvisedCommand, Finding, FindingStatement } from "../../../../shar
 import { decodeLiveObject, type LiveSource } from "../../../../shared/ownership/snapshot.ts";
 import { composeKubectlCommand, formatResourceArgument, toAdvisedCommand } from "../../../../shared/ownership/text/kubectlCommands.ts";
 import { formatList, formatObjectKey, pluralize } from "../../../../shared/ownership/words.ts";
-import { describeDataLostByDeletion, findAbandonedClaims } from "../advice/dataLoss.ts";
+import { describeDataLostByDeletion, findAbandonedClaims, readObjectName } from "../advice/dataLoss.ts";
 import type { Rule } from "../rule.ts";
 
 /**
@@ -31,7 +31,7 @@ import type { Rule } from "../rule.ts";
  *
  * If Argo CD tracks by label, it also prunes an object that was never in Git, because an operator copied that label to it.
  *
- * What to do: usually that is intended. To keep an object of a chart, annotate the live object with `helm.sh/resource-policy: keep`.
+ * What to do: usually that is intended. If not, the editor's [quick fixes](../fixes.md#a-loss-of-data) undo the change and protect the data. To keep an object of a chart, annotate the live object with `helm.sh/resource-policy: keep`.
  * That protects it from an upgrade only: an uninstall reads the annotation from the release, so suspend a `HelmRelease` before you remove it.
  * With a `Kustomization` or `Application`, put the object back with `kustomize.toolkit.fluxcd.io/prune: disabled` or `argocd.argoproj.io/sync-options: Prune=false`, and remove it
  * once that has been applied. The Application then stays OutOfSync unless the object also has `argocd.argoproj.io/compare-options: IgnoreExtraneous`.
@@ -75,9 +75,11 @@ export function describePrunedObjects(
   );
   const { unit, cause: otherCause } = deletedObjects.find((object) => object.cause === undefined) ?? firstDeletedObject;
   const cause = otherCause ?? `${pluralize(deletedNames.length, "it is", "they are")} no longer part of ${unit}`;
+  const lostObjects = deletionLosesData(firstDeletedObject) ? deletedObjects.filter(deletionLosesData) : deletedObjects;
   return {
     path,
     severity: "warning",
+    lostObjects: lostObjects.map(({ live }) => readObjectName(live)),
     ...chooseVerdict(firstDeletedObject),
     detail: [`delete ${formatList(deletedNames)}: ${cause}`, firstDeletedObject.race ?? []].flat().join(". "),
     advice: adviseOnKeepingObject(firstDeletedObject),
@@ -90,10 +92,11 @@ function chooseVerdict(object: PrunedObject): Pick<FindingStatement, "verdict" |
   return deletionLosesData(object) ? { verdict: "mayLoseData", dataLoss: true } : { verdict: "possiblyChanges" };
 }
 
-/** The hover text for a removed object, which no longer has a manifest. */
-export function explainPrunedObject(object: PrunedObject): readonly string[] {
-  if (object.notPrunedReason !== undefined) return [`It stays in the cluster, and ${object.tool} no longer updates it`];
-  return [`${object.tool} deletes it once it applies these files`, adviseOnKeepingObject(object)];
+/** The hover text for a removed object, which no longer has a manifest. The finding's message stands above it, and has the advice. */
+export function explainPrunedObject({ notPrunedReason, tool }: PrunedObject): string {
+  return notPrunedReason === undefined
+    ? `${tool} deletes it once it applies these files`
+    : `It stays in the cluster, and ${tool} no longer updates it`;
 }
 
 /** A comparator that puts objects whose deletion loses data first. */
@@ -121,8 +124,5 @@ function buildKeepCommand(object: PrunedObject, source: LiveSource): AdvisedComm
 }
 
 function formatObjectName({ live }: PrunedObject): string {
-  const [kind = "", namespace, name = ""] = [["kind"], ["metadata", "namespace"], ["metadata", "name"]].map((keys) =>
-    stringAt(live, ...keys),
-  );
-  return formatObjectKey({ kind, namespace, name });
+  return formatObjectKey(readObjectName(live));
 }

@@ -4,15 +4,16 @@ import { listOccurrences } from "../../../unit/plan/listedFindings.ts";
 import type { Plan } from "../../../unit/types/plan.ts";
 import type { LocatedFix } from "../../../unit/types/session.ts";
 import { toShownFinding } from "./findings.ts";
+import { listLossFixes } from "./lossFixes.ts";
 
-/** `plans` must be current. `ownFixes` are those of the open file, which come first and are not repeated. */
+/** `plans` must be current. `ownFixes` are those of the open file, which follow only the fixes of a loss and are not repeated. */
 export function addPlannedFixes(
   ownFixes: readonly LocatedFix[],
   plans: readonly Plan[],
   { file, version }: { readonly file: string; readonly version: number },
   range: Range,
 ): readonly LocatedFix[] {
-  const fixes = [...ownFixes];
+  const fixes = [...listLossFixes(plans, { file, version }, range), ...ownFixes];
   for (const { plan, finding } of listOccurrences(plans)) {
     if (finding.file !== file || !rangesTouch(finding.range, range)) continue;
     const shown = toShownFinding(finding, plan);

@@ -7,6 +7,7 @@ import type { ObjectKey } from "../../../io/cluster/ports.ts";
 import { type CascadingDeletion, isOwnedBy, isSameTrackingOwner, toControllerObject } from "../deployer.ts";
 import { readHelmResourcePolicy } from "../helm/command.ts";
 import { isKind } from "../locatedFields.ts";
+import { argoProtection } from "./sync/pruneOptions.ts";
 import { readAppSyncOptions, readObjectSyncOptions, syncOptionsKey } from "./sync/syncOptions.ts";
 import { findTrackingApplication } from "./tracking.ts";
 
@@ -47,7 +48,7 @@ export function findArgoCascadingDeletion(owner: Value): CascadingDeletion | und
   const controller = toControllerObject(owner);
   const race = 'That waits for "argocd app confirm-deletion" (Delete=confirm)';
   return {
-    policy: { ...cascadingDeletionPolicy, ...(hasDeleteConfirmOption(owner) && { race }) },
+    policy: { ...cascadingDeletionPolicy, protection: argoProtection, ...(hasDeleteConfirmOption(owner) && { race }) },
     managedObjectKeys:
       hasInClusterDestination(owner) && valueAt(owner, "status") !== undefined
         ? listStatusResources(owner, { includesHooks: true })

@@ -7,6 +7,7 @@ import type {
   HelmReleaseIdentity,
   ManagerAdoptionPolicy,
   ObjectRecreationPolicy,
+  Protection,
   PrunePolicy,
 } from "../../../../shared/ownership/applyPolicy.ts";
 import { isApplyEntryOf } from "../../../../shared/ownership/owners.ts";
@@ -88,7 +89,7 @@ export function findHelmStorageNamespace(liveObject: Value): string | undefined 
 function findCascadingDeletion(owner: Value): CascadingDeletion | undefined {
   if (!isKind(owner, apiGroup, "HelmRelease") || valueAt(owner, "spec", "suspend") === true) return undefined;
   return {
-    policy: { tool: "Flux", keepAnnotation: readHelmResourcePolicy(null).keepAnnotation, preventPruneAdvice: preventUninstallAdvice },
+    policy: { tool: "Flux", keepAnnotation: readHelmResourcePolicy(null).keepAnnotation, preventPruneAdvice: preventUninstallAdvice, protection: suspension },
     managedObjectKeys: readSameClusterInventory(owner),
     ignoresTracking: true,
     // The inventory also lists the CRDs from the chart's crds folder. They are not part of the release and are not deleted.
@@ -96,8 +97,10 @@ function findCascadingDeletion(owner: Value): CascadingDeletion | undefined {
   };
 }
 
+const suspension: Protection = { target: "owner", action: "suspend the HelmRelease", fields: [{ keys: ["spec", "suspend"], value: true }] };
+
 const preventUninstallAdvice =
-  'To keep it: undo this, set suspend: true in the HelmRelease, let Flux apply that, then remove it. The whole release stays installed, without Flux. "helm.sh/resource-policy: keep" helps only if the release renders it, by values or postRenderers';
+  "To keep it: undo this, set suspend: true in the HelmRelease, let Flux apply that, then remove it. The whole release stays installed, without Flux";
 
 function getPrunePolicy(config: DeployerConfig, live: Value): PrunePolicy {
   const policy = { tool: "Flux", unit: describeController(config.controller), ...readHelmResourcePolicy(live) };

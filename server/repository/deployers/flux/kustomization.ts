@@ -1,7 +1,7 @@
 /** How kustomize-controller applies a Kustomization. Counterpart in Go: its `apply` and `prune`, and fluxcd/pkg/ssa. */
 
 import { listAt, stringAt, type Value, valueAt } from "../../../../shared/fieldpath/value.ts";
-import type { ApplyPolicy, ManagerAdoptionPolicy, ObjectRecreationPolicy } from "../../../../shared/ownership/applyPolicy.ts";
+import type { ApplyPolicy, ManagerAdoptionPolicy, ObjectRecreationPolicy, Protection } from "../../../../shared/ownership/applyPolicy.ts";
 import { fluxManager } from "../../../../shared/ownership/managers.ts";
 import {
   type ApplyRequest,
@@ -37,6 +37,11 @@ import { kustomizationDiscovery } from "./kustomizationDiscovery.ts";
 import { decideIfSuspended } from "./specAfterApply.ts";
 
 const pruneDisabledAnnotation = `${apiGroup}/prune: disabled`;
+const protection: Protection = {
+  target: "object",
+  action: "protect the data from pruning",
+  fields: [{ keys: ["metadata", "annotations", `${apiGroup}/prune`], value: "disabled" }],
+};
 
 export const fluxKustomization: Deployer = {
   discovery: kustomizationDiscovery,
@@ -68,6 +73,7 @@ export const fluxKustomization: Deployer = {
     unit: describeController(config.controller),
     notPrunedReason: findNoPruneReason(config, live),
     keepAnnotation: pruneDisabledAnnotation,
+    protection,
     sparedBy: "Kustomization",
     ...(turnsPruningOff(config) && {
       race: "This commit turns prune off, but Flux may prune before it sees that",
@@ -201,7 +207,7 @@ function findCascadingDeletion(owner: Value): CascadingDeletion | undefined {
   const prunesOnDeletion = deletionPolicy === "MirrorPrune" ? valueAt(owner, "spec", "prune") === true : deletionPolicy !== "Orphan";
   if (!prunesOnDeletion || readInventory(owner).length === 0) return undefined;
   return {
-    policy: { tool: "Flux", keepAnnotation: pruneDisabledAnnotation, sparedBy: "Kustomization" },
+    policy: { tool: "Flux", keepAnnotation: pruneDisabledAnnotation, protection, sparedBy: "Kustomization" },
     managedObjectKeys: readSameClusterInventory(owner),
     deletesObject(liveObject) {
       const tracker = readOwnerLabels(apiGroup, liveObject);

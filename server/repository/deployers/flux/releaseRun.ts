@@ -68,15 +68,15 @@ function uninstallsOnFailure(release: Value | undefined): boolean {
 function warnOfUninstall({ name, steps }: UnitSteps): readonly StepFinding[] {
   const existingKeys = steps.flatMap(({ exists, object }) => (exists ? object : []));
   if (existingKeys.length === 0) return [];
-  const namesWithData = existingKeys
-    .filter(({ kind }) => ["PersistentVolumeClaim", "Namespace", "CustomResourceDefinition"].includes(kind))
-    .map((key) => formatObjectKey(key));
+  const lostObjects = existingKeys.filter(({ kind }) => ["PersistentVolumeClaim", "Namespace", "CustomResourceDefinition"].includes(kind));
+  const namesWithData = lostObjects.map(formatObjectKey);
   const losesData = namesWithData.length > 0;
   return [
     {
       rule: reinstallsRelease,
       unitName: name,
       ...(losesData ? { verdict: "mayLoseData", dataLoss: true } : { verdict: "possiblyChanges" }),
+      lostObjects,
       detail: `uninstall the release, with ${losesData ? formatList(namesWithData) : "all its objects"}: the upgrade fails, and it has upgrade.remediation.strategy: uninstall`,
       advice: "Correct the failure before you push",
     },

@@ -464,4 +464,11 @@ data:
     expect(said(changed("helm", "embedded", " @embedded"))).not.toContain("apply it as");
     expect(said(changed("ops", "embedded"))).not.toContain("apply it as");
   });
+
+  test("a rendered object is not told to take another deployer's name", () => {
+    const { snapshots } = readFixture(changed("Terraform", "embedded"));
+    const [finding] = snapshots.flatMap((snapshot) => checkSnapshot({ ...snapshot, rendered: "alone" }));
+    expect(finding?.code).toBe("apply-conflict");
+    expect(finding?.message).not.toContain("apply it as");
+  });
 });

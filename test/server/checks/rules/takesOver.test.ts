@@ -211,3 +211,21 @@ spec:
   test("are not overwritten by an edit of the file", () => against("services", "apps"));
   test("are overwritten if they were edited in the cluster", () => against("apps", "services", "\n  ^^^^^^^^^^ warning replaces-list 💡"));
 });
+
+test.each([
+  ["lists", "until Flux lowers it again"],
+  ["unknown", "If Kustomization apps still applies this object, it will undo that"],
+] as const)("Flux is said to write again only as far as that is known: presence %s", (presence, words) => {
+  const { snapshots } = readFixture(`
+//- manifest force=on
+kind: Deployment
+spec:
+  replicas: 3
+//- live
+spec:
+  replicas: 2        # @kustomize-controller
+`);
+  const otherUnits = [{ name: "Kustomization apps", managers: ["kustomize-controller"], presence, retirementStep: "" }];
+  const findings = snapshots.flatMap((snapshot) => checkSnapshot({ ...snapshot, otherUnits }));
+  expect(findings.find(({ code }) => code === "takes-over")?.message).toContain(words);
+});

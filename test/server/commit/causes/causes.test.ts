@@ -252,7 +252,7 @@ describe("a chart", () => {
 });
 
 describe("one cause is one problem", () => {
-  const headline = /Data loss: .*PersistentVolumeClaim wiki\/wiki-data.*It also affects 1 more object/;
+  const headline = /Data loss: .*PersistentVolumeClaim wiki\/wiki-data/;
 
   test("in the terminal, in annotations and in SARIF, while JSON has each finding", async () => {
     const [text = "", github = "", sarif = "", json = ""] = await Promise.all(

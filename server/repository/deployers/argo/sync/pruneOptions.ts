@@ -1,6 +1,6 @@
 /** The options that decide whether a sync deletes an object that is no longer in the Application's sources. */
 import { isMap, listAt, stringAt, type Value, valueAt } from "../../../../../shared/fieldpath/value.ts";
-import type { PrunePolicy } from "../../../../../shared/ownership/applyPolicy.ts";
+import type { Protection, PrunePolicy } from "../../../../../shared/ownership/applyPolicy.ts";
 import { type DeployerConfig, describeController } from "../../deployer.ts";
 import { compareOptionsKey, readCompareOptions } from "../comparison.ts";
 import { findLabelCopier } from "../tracking.ts";
@@ -23,7 +23,16 @@ export function findPruneOption(config: DeployerConfig, live: Value | undefined)
 }
 
 /** With `Prune=false` alone the Application stays OutOfSync, and deleting the Application would still take the object along. */
-const keepAdvice = `To keep it: undo this, annotate it with "${syncOptionsKey}: Prune=false,Delete=false" and "${compareOptionsKey}: IgnoreExtraneous", let Argo CD apply that, then remove it. Without the second, the Application stays OutOfSync`;
+const keepAdvice = `To keep it: undo this, annotate it with "${syncOptionsKey}: Prune=false,Delete=false" and "${compareOptionsKey}: IgnoreExtraneous", let Argo CD apply that, then remove it`;
+
+export const argoProtection: Protection = {
+  target: "object",
+  action: "protect the data from pruning",
+  fields: [
+    { keys: ["metadata", "annotations", syncOptionsKey], options: ["Prune=false", "Delete=false"] },
+    { keys: ["metadata", "annotations", compareOptionsKey], options: ["IgnoreExtraneous"] },
+  ],
+};
 
 export function getArgoPrunePolicy(config: DeployerConfig, live: Value): PrunePolicy {
   const option = findPruneOption(config, live);
@@ -45,6 +54,7 @@ export function getArgoPrunePolicy(config: DeployerConfig, live: Value): PrunePo
     leftover: isExtra && option !== "Prune=confirm" ? { consequence: `That keeps ${unit} OutOfSync`, advice } : undefined,
     keepAnnotation: `${syncOptionsKey}: Prune=false`,
     preventPruneAdvice: keepAdvice,
+    protection: argoProtection,
     sparedBy: "Application",
     ...(versionNote && (isVersionKnown ? { cause: `it is no longer part of ${unit}. ${versionNote}` } : { race: versionNote })),
     ...(origin && {

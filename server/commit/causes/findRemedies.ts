@@ -1,0 +1,84 @@
+/** Finds the edits that prevent a loss of data: the undo of its cause, and what the deployer needs to keep the data. */
+
+import { getOrCompute, memoize } from "../../../shared/fieldpath/collections.ts";
+import { stringAt } from "../../../shared/fieldpath/value.ts";
+import type { ObjectName } from "../../../shared/ownership/finding.ts";
+import { formatObjectKey } from "../../../shared/ownership/words.ts";
+import { losesClaims } from "../../checks/rules/removals/losesClaims.ts";
+import { isWithin } from "../../io/files/findFiles.ts";
+import type { ApplyUnit } from "../../repository/deployers/applyUnit.ts";
+import type { PlanFinding, PlannedObject, PredictedUnit } from "../../unit/types/plan.ts";
+import type { FixStep, KeepRemedy, LossRemedies } from "../../unit/types/remedies.ts";
+import type { Edit } from "./edits.ts";
+import { type Cause, type ChangeSinceBase, isAt } from "./findCause.ts";
+import { renderFormerUnit } from "./formerUnit.ts";
+import { createProtectionStep, retainScaledClaims } from "./keepData.ts";
+import { type ChangedTexts, undoEdit } from "./undoEdit.ts";
+
+/** `finding` is where the prediction put it, and `cause` where it is about to be moved. */
+export type RemedyFinder = (
+  run: PredictedUnit,
+  finding: PlanFinding,
+  planned: PlannedObject | undefined,
+  cause: Cause | undefined,
+) => Promise<LossRemedies>;
+
+export function createRemedyFinder(
+  change: ChangeSinceBase,
+  changed: ChangedTexts,
+  readText: (file: string) => Promise<string | undefined>,
+): RemedyFinder {
+  const undoStepsByEdit = new Map<Edit, FixStep>();
+  const renderOnce = memoize((formerUnit: ApplyUnit) => renderFormerUnit(change, formerUnit));
+  const indexRemovals = memoize(
+    ({ objects }: PredictedUnit) => new Map(objects.flatMap((one) => (one.removal ? [[formatObjectKey(one.object), one] as const] : []))),
+  );
+
+  /** The place of a removed entry or object is only a stand-in, so it proves nothing about an edit there. */
+  function findEditAt(finding: PlanFinding, planned: PlannedObject | undefined, cause: Cause | undefined): Edit | undefined {
+    if (cause === undefined && planned?.removal !== undefined && finding.causeValue === undefined) return undefined;
+    const edits = changed.edits.filter(({ file, range, keys, before, after }) => {
+      const isWritten = keys.length > 0 ? after !== undefined : before === undefined && after === undefined;
+      return isWritten && isAt(cause ?? finding, file, range);
+    });
+    return edits.length === 1 ? edits[0] : undefined;
+  }
+
+  /** Finds the unit of the base that applied a removed object: that of its owner, or else the one that prunes it. */
+  function findFormerApplier(run: PredictedUnit, { removal }: PlannedObject): ApplyUnit | undefined {
+    const owner = removal?.owner;
+    if (owner === undefined) return change.findFormerUnit(run.unit);
+    const units = [...change.base.selections.values()].flatMap(({ unit }) => {
+      const { value, name, namespace = owner.namespace } = unit.deployer ?? {};
+      return stringAt(value, "kind") === owner.kind && name === owner.name && namespace === owner.namespace ? unit : [];
+    });
+    return units.length === 1 ? units[0] : undefined;
+  }
+
+  async function planProtection(run: PredictedUnit, lost: ObjectName): Promise<{ action: string; step: FixStep } | undefined> {
+    const removals = indexRemovals(run);
+    const removed = removals.get(formatObjectKey(lost));
+    const { protection, owner, successor } = removed?.removal ?? {};
+    // Keeping the old StatefulSet would not bring its data to the new one.
+    if (protection === undefined || (successor !== undefined && lost.kind === "StatefulSet")) return undefined;
+    const target = protection.target === "owner" ? owner && removals.get(formatObjectKey(owner)) : removed;
+    const formerUnit = target && findFormerApplier(run, target);
+    const file = formerUnit && (await renderOnce(formerUnit))?.findOrigin(target.object);
+    if (target === undefined || file === undefined || !isWithin(file, changed.root)) return undefined;
+    return { action: protection.action, step: createProtectionStep(protection, target.object, file, await readText(file)) };
+  }
+
+  async function findKeepRemedy(run: PredictedUnit, finding: PlanFinding): Promise<KeepRemedy | undefined> {
+    if (finding.code === losesClaims.code) return retainScaledClaims(finding, (await readText(finding.file)) ?? "");
+    const protections = await Promise.all((finding.lostObjects ?? []).map((lost) => planProtection(run, lost)));
+    const [first] = protections;
+    if (first === undefined || protections.includes(undefined)) return undefined;
+    return { title: `Undo, and first ${first.action}`, needsUndo: true, steps: protections.flatMap((one) => one?.step ?? []) };
+  }
+
+  return async (run, finding, planned, cause) => {
+    const edit = cause?.edit ?? findEditAt(finding, planned, cause);
+    const undo = edit && getOrCompute(undoStepsByEdit, edit, (): FixStep => (changes) => undoEdit(edit, changed, changes));
+    return { undo, keep: await findKeepRemedy(run, finding) };
+  };
+}

@@ -1,0 +1,62 @@
+/** The edits that keep the data which a finding would lose. */
+
+import { stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
+import { applyEdits } from "../../../shared/manifest/applyEdits.ts";
+import { endOfLine, startOfLine } from "../../../shared/manifest/lineIndex.ts";
+import { setValueInYamlText } from "../../../shared/manifest/setValue.ts";
+import type { Protection } from "../../../shared/ownership/applyPolicy.ts";
+import type { ObjectName } from "../../../shared/ownership/finding.ts";
+import type { SourceLocation } from "../../repository/deployers/applyUnit.ts";
+import { type LocatedValue, locateValue } from "../../repository/render/locatedValues.ts";
+import type { FixStep, KeepRemedy } from "../../unit/types/remedies.ts";
+import { parseDocuments } from "./edits.ts";
+
+/** `text` is the present text of `file`, which defined the object before the change; undefined if it has been deleted. */
+export function createProtectionStep({ fields }: Protection, object: ObjectName, file: string, text: string | undefined): FixStep {
+  return (changes) => {
+    const change = changes.get(file) ?? (text === undefined ? undefined : { text, newText: text });
+    const manifest = change && findManifest(file, change.newText, object);
+    if (change === undefined || manifest === undefined) return undefined;
+    let newText: string | undefined = change.newText;
+    for (const field of fields) {
+      const value = "value" in field ? field.value : addOptions(stringAt(manifest.value, ...field.keys), field.options);
+      newText = newText && setValueInYamlText(newText, locateValue(manifest).value.start, field.keys, value);
+    }
+    const edited = newText === undefined ? undefined : findManifest(file, newText, object);
+    // In a List, the fields would land on the List itself.
+    const isProtected = fields.every(({ keys }) => valueAt(edited?.value, ...keys) !== undefined);
+    return newText !== undefined && isProtected ? new Map(changes).set(file, { ...change, newText }) : undefined;
+  };
+}
+
+/** An overlay may put a prefix or suffix around the name, and replace the namespace. An edit would break the checksum of SOPS. */
+function findManifest(file: string, text: string, { kind, namespace, name }: ObjectName): LocatedValue | undefined {
+  const readMetadata = ({ value }: LocatedValue, key: string): string | undefined => stringAt(value, "metadata", key);
+  const documents = parseDocuments(file, text)?.filter(({ value }) => stringAt(value, "kind") === kind) ?? [];
+  const namesakes = documents.filter((document) => readMetadata(document, "name") === name);
+  const matches = [
+    namesakes.filter((document) => readMetadata(document, "namespace") === namespace),
+    namesakes,
+    documents.filter((document) => name.includes(readMetadata(document, "name") ?? "\n")),
+    documents,
+  ].find(({ length }) => length > 0);
+  return matches?.length === 1 && valueAt(matches[0]?.value, "sops") === undefined ? matches[0] : undefined;
+}
+
+/** An option replaces another value of itself, such as Prune=true. */
+function addOptions(present: string | undefined, options: readonly string[]): Value {
+  const getName = (option: string): string | undefined => option.split("=")[0];
+  const presentOptions = (present ?? "").split(",").flatMap((option) => option.trim() || []);
+  return [...presentOptions.filter((option) => !options.map(getName).includes(getName(option))), ...options].join(",");
+}
+
+/** The StatefulSet's controller reads the policy and the new count together, so this needs no apply of its own. */
+export function retainScaledClaims({ file, range }: SourceLocation, text: string): KeepRemedy | undefined {
+  const line = { start: startOfLine(text, range.start), end: endOfLine(text, range.start) };
+  const written = text.slice(line.start, line.end);
+  const retaining = written.replace(/(whenScaled: ["']?)Delete\b/, "$1Retain");
+  if (retaining === written) return undefined;
+  const newText = applyEdits(text, [{ range: line, newText: retaining }]);
+  const step: FixStep = (changes) => (changes.has(file) ? undefined : new Map(changes).set(file, { text, newText }));
+  return { title: "Keep the claims: set whenScaled to Retain", needsUndo: false, steps: [step] };
+}

@@ -1,0 +1,72 @@
+/** The quick fixes of a loss of data: first the undo of its cause, then the edit that keeps the data. */
+
+import { groupBy } from "../../../../shared/fieldpath/collections.ts";
+import { computeSpanningEdit } from "../../../../shared/manifest/applyEdits.ts";
+import { type Range, rangesTouch } from "../../../../shared/manifest/model.ts";
+import { findRestatedLosses, losesData } from "../../../unit/plan/dataLoss.ts";
+import { listOccurrences } from "../../../unit/plan/listedFindings.ts";
+import type { Plan, PlanFinding } from "../../../unit/types/plan.ts";
+import type { FileChanges, FixStep } from "../../../unit/types/remedies.ts";
+import type { FileOperation, LocatedFix } from "../../../unit/types/session.ts";
+import { toShownFinding } from "./findings.ts";
+
+/** Each step parses its file, and the editor asks for fixes whenever the cursor moves. */
+const maxSteps = 40;
+
+/** `plans` must be current, and not folded. The losses at one place are one problem, so a fix covers all of them or is not offered. */
+export function listLossFixes(
+  plans: readonly Plan[],
+  { file, version }: { readonly file: string; readonly version: number },
+  range: Range,
+): readonly LocatedFix[] {
+  const occurrences = listOccurrences(plans).filter(
+    ({ finding }) => finding.file === file && rangesTouch(finding.range, range) && losesData(finding),
+  );
+  const [problem] = groupBy(occurrences, ({ finding }) => finding.range.start).values();
+  if (problem === undefined) return [];
+  const restated = findRestatedLosses(plans);
+  const losses = problem.map(({ finding }) => finding);
+  const findings = problem.map(({ finding, plan }) => toShownFinding(finding, plan)).filter((shown) => shown.object !== undefined);
+  const undoSteps = [...new Set(losses.flatMap(({ remedies }) => remedies?.undo ?? []))];
+  const toFix = (id: string, title: string, steps: readonly FixStep[]): readonly LocatedFix[] => {
+    const changes = runSteps(steps);
+    return changes === undefined ? [] : [{ id, title, version, preferred: false, findings, ...toEdits(changes, file) }];
+  };
+  const keep = combineKeepRemedies(
+    losses.filter((loss) => !restated.has(loss)),
+    undoSteps,
+  );
+  return [...toFix("undo-change", "Undo this change", undoSteps), ...(keep ? toFix("keep-data", keep.title, keep.steps) : [])];
+}
+
+function combineKeepRemedies(
+  losses: readonly PlanFinding[],
+  undoSteps: readonly FixStep[],
+): { readonly title: string; readonly steps: readonly FixStep[] } | undefined {
+  const remedies = losses.flatMap((loss) => loss.remedies?.keep ?? []);
+  const [first] = remedies;
+  const needsUndo = remedies.some((remedy) => remedy.needsUndo);
+  if (first === undefined || remedies.length < losses.length || (needsUndo && undoSteps.length === 0)) return undefined;
+  const title = remedies.every((remedy) => remedy.title === first.title) ? first.title : "Undo, and first protect the data";
+  return { title, steps: [...(needsUndo ? undoSteps : []), ...remedies.flatMap(({ steps }) => steps)] };
+}
+
+function runSteps(steps: readonly FixStep[]): FileChanges | undefined {
+  if (steps.length > maxSteps) return undefined;
+  const changes = steps.reduce<FileChanges | undefined>((earlier, step) => earlier && step(earlier), new Map());
+  return changes?.size === 0 ? undefined : changes;
+}
+
+function toEdits(changes: FileChanges, openFile: string): Pick<LocatedFix, "edits" | "furtherFiles" | "fileOperations"> {
+  const editedFiles = [...changes].flatMap(([path, { text = "", newText }]) =>
+    text === newText ? [] : { path, uri: undefined, text, edits: [computeSpanningEdit(text, newText)] },
+  );
+  const fileOperations = [...changes].flatMap(([path, { text, renamedFrom }]): readonly FileOperation[] =>
+    text === undefined || renamedFrom !== undefined ? [{ path, renamedFrom }] : [],
+  );
+  return {
+    edits: editedFiles.find(({ path }) => path === openFile)?.edits ?? [],
+    furtherFiles: editedFiles.filter(({ path }) => path !== openFile),
+    ...(fileOperations.length > 0 && { fileOperations }),
+  };
+}

@@ -1,0 +1,30 @@
+/** The edits that prevent a loss of data. They are functions, so that they cost nothing until asked for and no report can print their texts. */
+
+/** The new state of one file. Its texts must never be printed. */
+export interface FileChange {
+  /** The text that the plan saw. Undefined if the file has to be created. */
+  readonly text: string | undefined;
+  readonly newText: string;
+  /** The file that has `text` now, and gets this one's name. */
+  readonly renamedFrom?: string;
+}
+
+/** By path. */
+export type FileChanges = ReadonlyMap<string, FileChange>;
+
+/** Makes one edit on top of earlier ones. Undefined if it cannot be made safely. */
+export type FixStep = (changes: FileChanges) => FileChanges | undefined;
+
+export interface LossRemedies {
+  /** Reverts the edit that causes the loss. Findings with the same cause share this function. */
+  readonly undo: FixStep | undefined;
+  readonly keep: KeepRemedy | undefined;
+}
+
+/** Keeps the data of all objects that one finding loses. */
+export interface KeepRemedy {
+  readonly title: string;
+  /** Whether the deployer must apply the steps before the change, which is therefore undone for now. */
+  readonly needsUndo: boolean;
+  readonly steps: readonly FixStep[];
+}
