@@ -7,8 +7,8 @@ import { findMostCommonString, formatCount, formatObjectKey } from "../../shared
 import { namespaceMissing } from "../checks/rules/validity/namespaces.ts";
 import { unknownKind } from "../checks/rules/validity/unknownKind.ts";
 import type { SourceLocation } from "../repository/deployers/applyUnit.ts";
-import { isDeferred } from "../unit/plan/fate.ts";
 import { getSubject } from "../unit/plan/dataLoss.ts";
+import { isDeferred } from "../unit/plan/fate.ts";
 import { foldProblems } from "../unit/plan/foldProblems.ts";
 import type { FindingOccurrence } from "../unit/plan/listedFindings.ts";
 import { describeOpenChanges, selectUncountedFiles } from "../unit/plan/openChanges.ts";

@@ -191,7 +191,10 @@ export interface Protection {
   /** What the edit does, to follow "Undo, and first": "suspend the HelmRelease". */
   readonly action: string;
   /** A field with `options` holds a comma-separated list, to which they are added. */
-  readonly fields: readonly ({ readonly keys: readonly string[] } & ({ readonly value: Value } | { readonly options: readonly string[] }))[];
+  readonly fields: readonly ({ readonly keys: readonly string[] } & (
+    | { readonly value: Value }
+    | { readonly options: readonly string[] }
+  ))[];
 }
 
 export interface PrunedObject extends PrunePolicy {

@@ -154,10 +154,7 @@ function listItems(run: PlanRun): readonly CommentItem[] {
   const annotationGroups = groupBy(otherAnnotations, ({ code, severity, statement }) => `${code} ${severity} ${statement}`);
   const restatedLosses = findRestatedLosses(run.plans);
   const findingGroups = groupFindingsByCause(run.plans).filter((group) => !group.every(({ finding }) => restatedLosses.has(finding)));
-  return [
-    ...findingGroups.map((group) => toFindingItem(run, group)),
-    ...[...annotationGroups.values()].map(toAnnotationItem),
-  ];
+  return [...findingGroups.map((group) => toFindingItem(run, group)), ...[...annotationGroups.values()].map(toAnnotationItem)];
 }
 
 function toFindingItem({ repositoryRoots }: PlanRun, group: FindingGroup): CommentItem {

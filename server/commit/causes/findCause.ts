@@ -50,7 +50,8 @@ export async function createCauseFinder(
   run: PredictedUnit,
   { change, edits: allEdits, texts, causesByDeletedObject }: CauseContext,
 ): Promise<CauseFinder> {
-  const former = change && run.objects.some(({ removal }) => removal) ? await renderFormerUnit(change, change.findFormerUnit(run.unit)) : undefined;
+  const former =
+    change && run.objects.some(({ removal }) => removal) ? await renderFormerUnit(change, change.findFormerUnit(run.unit)) : undefined;
   const declarations = listUnitAndAncestors(run.unit).map(({ declaredAt }) => declaredAt);
   const inputFiles = new Set([...run.texts.files, ...(former?.files ?? []), ...declarations.map(({ file }) => file)]);
   const edits = allEdits.filter((edit) => inputFiles.has(edit.file) || dropsDocument(edit) || isProjectEdit(edit));

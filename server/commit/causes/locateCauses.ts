@@ -20,7 +20,11 @@ import { createRemedyFinder, type RemedyFinder } from "./findRemedies.ts";
 const maxFileBytes = 1024 * 1024;
 
 /** With `offersFixes`, each loss of data also gets its remedies. */
-export function createCauseLocator(head: UnitTree, change: ChangeSinceBase | undefined, offersFixes: boolean): (run: PredictedUnit) => Promise<PredictedUnit> {
+export function createCauseLocator(
+  head: UnitTree,
+  change: ChangeSinceBase | undefined,
+  offersFixes: boolean,
+): (run: PredictedUnit) => Promise<PredictedUnit> {
   const texts = new Map<string, string>();
   const causesByDeletedObject = new Map<ObjectId, Cause | undefined>();
   const getEditsSinceBase = memoize(listEditsSinceBase);

@@ -68,7 +68,10 @@ function planRevert({ before, after }: Edit, former: Side, current: Side): Attem
 }
 
 function planReplacement(value: Value, former: Side, current: Side): Attempt {
-  return { expected: withValueAtKeyPath(toValues(current.documents), current.path, value), candidates: [() => restoreText(former, current)] };
+  return {
+    expected: withValueAtKeyPath(toValues(current.documents), current.path, value),
+    candidates: [() => restoreText(former, current)],
+  };
 }
 
 function planDeletion(former: Side, current: Side): Attempt {
@@ -88,7 +91,9 @@ function planDeletion(former: Side, current: Side): Attempt {
 function planInsertion(value: Value, former: Side, current: Side): Attempt {
   const [parent, key = 0] = [getValue(toParent(current)), current.path.at(-1)];
   const restored =
-    typeof key === "number" ? (isList(parent) ? parent : []).toSpliced(key, 0, value) : new Map(isMap(parent) ? parent : []).set(key, value);
+    typeof key === "number"
+      ? (isList(parent) ? parent : []).toSpliced(key, 0, value)
+      : new Map(isMap(parent) ? parent : []).set(key, value);
   const [entry, gap] = [findEntry(former), findGap(former, current)];
   const candidates = entry === undefined ? [] : [() => restoreGap(entry, gap), () => insertEntry(entry, gap)];
   return { expected: withParent(current, restored), candidates };

@@ -60,6 +60,8 @@ function restoreFiles(files: readonly string[], changed: ChangedTexts, changes: 
   for (const file of pending) {
     const formerText = changed.formerTexts.get(file);
     if (formerText === undefined || result.has(file)) continue;
+    // A binary file, such as a packed chart, did not survive being read as text.
+    if (formerText.includes("\0") || formerText.includes("\uFFFD")) return undefined;
     const renamedFrom = findNewName(file, formerText, changed, result);
     const text = renamedFrom === undefined ? undefined : changed.texts.get(renamedFrom);
     result.set(file, { text, newText: text ?? formerText, ...(renamedFrom !== undefined && { renamedFrom }) });

@@ -4,12 +4,12 @@ import { pathToFileURL } from "node:url";
 import {
   type CodeAction,
   CodeActionKind,
-  type CreateFile,
-  type RenameFile,
   type CodeLens,
+  type CreateFile,
   type Diagnostic,
   DiagnosticSeverity,
   type Range as ProtocolRange,
+  type RenameFile,
   type TextEdit,
 } from "vscode-languageserver";
 import { TextDocument } from "vscode-languageserver-textdocument";
@@ -35,7 +35,7 @@ import { type PreviewTarget, previewApplyCommand } from "../../../shared/protoco
 import { buildWriteDiff } from "../../checks/printers/explainWrite.ts";
 import { getViewObjectId, toLineRange } from "../../unit/plan/viewIds.ts";
 import type { DryRunReport } from "../../unit/types/plan.ts";
-import type { FileOperation, DryRunProposal, ExplainedWrite, LocatedFix, LocatedLens, ShownFinding } from "../../unit/types/session.ts";
+import type { DryRunProposal, ExplainedWrite, FileOperation, LocatedFix, LocatedLens, ShownFinding } from "../../unit/types/session.ts";
 import type { ClientAbilities } from "./abilities.ts";
 
 export function toProtocolRange(document: TextDocument, { start, end }: Range): ProtocolRange {

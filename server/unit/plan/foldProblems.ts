@@ -50,13 +50,22 @@ function rankLoss({ verdict, dataLoss }: PlannedFinding): number {
 }
 
 /** The message names only objects that lose data. What is merely deleted with them is related information. */
-function foldLoss(first: PlannedFinding, others: readonly PlannedFinding[], plans: readonly Plan[], plan: Plan, output: Output): PlannedFinding {
+function foldLoss(
+  first: PlannedFinding,
+  others: readonly PlannedFinding[],
+  plans: readonly Plan[],
+  plan: Plan,
+  output: Output,
+): PlannedFinding {
   const [otherLosses, deletions] = [others.filter(losesData), others.filter((other) => !losesData(other))];
   const lostObjects = listLostObjects(plans, [first, ...otherLosses]);
   const namedObjects = new Set(listLostObjects(plans, [first]).map(formatObjectKey));
   const furtherNames = lostObjects.map(formatObjectKey).filter((name) => !namedObjects.has(name));
   const verb = otherLosses.every(isCertainLoss) ? "is" : "may be";
-  const notes = [...(first.notes ?? []), ...(furtherNames.length === 0 ? [] : [`The data of ${formatList(furtherNames)} ${verb} lost too`])];
+  const notes = [
+    ...(first.notes ?? []),
+    ...(furtherNames.length === 0 ? [] : [`The data of ${formatList(furtherNames)} ${verb} lost too`]),
+  ];
   const related =
     output === "editor"
       ? summarizeDeletions(first, deletions, plans)
@@ -64,7 +73,11 @@ function foldLoss(first: PlannedFinding, others: readonly PlannedFinding[], plan
   return { ...rewordFinding(first, { notes, lostObjects }), related: [...first.related, ...related] };
 }
 
-function summarizeDeletions({ file, range }: PlannedFinding, deletions: readonly PlannedFinding[], plans: readonly Plan[]): PlannedFinding["related"] {
+function summarizeDeletions(
+  { file, range }: PlannedFinding,
+  deletions: readonly PlannedFinding[],
+  plans: readonly Plan[],
+): PlannedFinding["related"] {
   const names = listLostObjects(plans, deletions).map(formatObjectKey);
   const verb = deletions.every(({ verdict }) => verdict === "changes") ? "also deletes" : "may also delete";
   return names.length === 0 ? [] : [{ file, range, message: `it ${verb} ${formatList(names)}` }];

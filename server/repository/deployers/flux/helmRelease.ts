@@ -89,7 +89,12 @@ export function findHelmStorageNamespace(liveObject: Value): string | undefined 
 function findCascadingDeletion(owner: Value): CascadingDeletion | undefined {
   if (!isKind(owner, apiGroup, "HelmRelease") || valueAt(owner, "spec", "suspend") === true) return undefined;
   return {
-    policy: { tool: "Flux", keepAnnotation: readHelmResourcePolicy(null).keepAnnotation, preventPruneAdvice: preventUninstallAdvice, protection: suspension },
+    policy: {
+      tool: "Flux",
+      keepAnnotation: readHelmResourcePolicy(null).keepAnnotation,
+      preventPruneAdvice: preventUninstallAdvice,
+      protection: suspension,
+    },
     managedObjectKeys: readSameClusterInventory(owner),
     ignoresTracking: true,
     // The inventory also lists the CRDs from the chart's crds folder. They are not part of the release and are not deleted.

@@ -24,7 +24,11 @@ const argo = readFiles(path.join(import.meta.dirname, "../../../data/losses/argo
 const [release, base, overlay] = ["queue/release", "ledger/base/kustomization", "ledger/prod/kustomization"].map(
   (name) => `flux/apps/${name}.yaml`,
 ) as [string, string, string];
-const [claim, backups, ledger] = ["flux/apps/ledger/base/claim.yaml", "flux/apps/ledger/prod/backups.yaml", "flux/clusters/prod/ledger.yaml"];
+const [claim, backups, ledger] = [
+  "flux/apps/ledger/base/claim.yaml",
+  "flux/apps/ledger/prod/backups.yaml",
+  "flux/clusters/prod/ledger.yaml",
+];
 const [application, uploads] = ["argo/apps/forum.yaml", "argo/src/forum/uploads.yaml"];
 const newReleaseName: Change = { [release]: ["releaseName: queue", "releaseName: broker"] };
 
@@ -118,8 +122,20 @@ describe("Undo this change", () => {
   test.each<[string, Files, Change, string, Change]>([
     ["a changed line", flux, newReleaseName, release, { [release]: ["interval: 10m", "interval: 5m"] }],
     ["an added line", flux, { [overlay]: ["images:", "namePrefix: new-\nimages:"] }, overlay, { [overlay]: ["1.4.0", "1.5.0"] }],
-    ["a removed document", bothClaims, { [backups]: `${flux[backups]}` }, backups, { [backups]: ["5Gi", "6Gi"] }],
-    ["a file deleted with its entry", flux, { [claim]: null, [base]: ["  - claim.yaml\n", ""] }, base, { [backups]: ["5Gi", "6Gi"] }],
+    [
+      "a removed document",
+      bothClaims,
+      { [backups]: `${flux[backups]}` },
+      backups,
+      { [backups]: ["metadata:", "metadata:\n  labels: {team: books}"] },
+    ],
+    [
+      "a file deleted with its entry",
+      flux,
+      { [claim]: null, [base]: ["  - claim.yaml\n", ""] },
+      base,
+      { [backups]: ["metadata:", "metadata:\n  labels: {team: books}"] },
+    ],
     ["a deleted file", argo, { [uploads]: null }, application, { "argo/src/forum/settings.yaml": null }],
     ["a renamed file", argo, { [uploads]: null, "argo/uploads.off": `${argo[uploads]}` }, application, {}],
     ["an Application deleted with its folder", argo, { [application]: null, "argo/src": null }, "argo/root.yaml", {}],
@@ -159,7 +175,8 @@ describe("the second fix lets the same change keep the data, once it is deployed
 test("a StatefulSet keeps its new count and its claims", async () => {
   const file = "argo/src/forum/db.yaml";
   const policy = "  persistentVolumeClaimRetentionPolicy:\n    whenScaled: Delete\n";
-  const claims = "  volumeClaimTemplates: [{metadata: {name: data}, spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}}]\n";
+  const claims =
+    "  volumeClaimTemplates: [{metadata: {name: data}, spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}}]\n";
   const [workload = ""] = `${argo["argo/src/forum/deployment.yaml"]}`.split("      volumes:");
   const statefulSet = workload.replace("Deployment", "StatefulSet").replace("replicas: 1", "replicas: 3") + policy + claims;
   const repository = createChange({ ...argo, [file]: statefulSet }, { [file]: ["replicas: 3", "replicas: 2"] });
