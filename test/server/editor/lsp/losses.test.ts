@@ -59,9 +59,9 @@ async function openLoss(repository: Repository, file: string) {
   const view = await shown.viewWith("Data loss");
   const uri = shown.uriOf(file);
   const listLosses = async () => (await shown.editor.diagnostics(uri)).filter(({ message }) => `${message}`.startsWith("Data loss"));
-  const losses = await shown.editor.until(listLosses, ({ length }) => length > 0, 6000);
+  const losses = await shown.editor.until(listLosses, ({ length }) => length > 0);
   const listFixes = async () => (losses[0] ? shown.editor.fixes(uri, losses[0].range, losses) : []);
-  return { ...shown, view, losses, fixes: await shown.editor.until(listFixes, ({ length }) => length > 0, 6000) };
+  return { ...shown, view, losses, fixes: await shown.editor.until(listFixes, ({ length }) => length > 0) };
 }
 
 function applyFix({ root, write }: Repository, fix: CodeAction | undefined): void {
@@ -151,6 +151,23 @@ describe("Undo this change", () => {
 
 describe("the second fix lets the same change keep the data, once it is deployed", () => {
   const protects = "Undo, and first protect the data from pruning";
+  const set = `apiVersion: argoproj.io/v1alpha1
+kind: ApplicationSet
+metadata: {name: forum, namespace: argocd}
+spec:
+  generators:
+  - list:
+      elements:
+      - team: red
+      - team: green
+  template:
+    metadata: {name: "forum-{{team}}"}
+    spec:
+      project: default
+      source: {repoURL: "https://git.example.com/acme/platform.git", path: argo/src/forum}
+      destination: {server: "https://kubernetes.default.svc", namespace: "{{team}}"}
+      syncPolicy: {automated: {prune: true}, syncOptions: [CreateNamespace=true]}
+`;
 
   test.each<[string, Files, Change, string, string]>([
     ["an entry of a base", flux, { [base]: ["  - claim.yaml\n", ""] }, base, protects],
@@ -158,6 +175,13 @@ describe("the second fix lets the same change keep the data, once it is deployed
     ["a Kustomization", flux, { [ledger]: null }, "flux/clusters/prod/sync.yaml", protects],
     ["a HelmRelease", flux, { [release]: ["name: queue", "name: broker"] }, release, "Undo, and first suspend the HelmRelease"],
     ["an Application's namespace", argo, { [application]: ["namespace: forum", "namespace: boards"] }, application, protects],
+    [
+      "an ApplicationSet's element",
+      { ...argo, [application]: set },
+      { [application]: ["      - team: green\n", ""] },
+      application,
+      protects,
+    ],
     ["an Application", argo, { [application]: null }, "argo/root.yaml", protects],
   ])("%s", async (_, files, change, file, title) => {
     const repository = createChange(files, change);

@@ -151,9 +151,9 @@ test("an ignore comment in the kustomization suppresses the finding", async () =
 });
 
 test.each([
-  [byFlux(), /^Flux deletes it.*prune: disabled/s],
-  [byArgo(), /^Argo CD deletes it.*Prune.?=false/s],
-])("the hover names the deployer that prunes the object, and how to keep it", async (tree, words) => {
+  [byFlux(), /^Flux deletes it once it applies these files$/],
+  [byArgo(), /^Argo CD deletes it once it applies these files$/],
+])("the hover names the deployer that prunes the object, and does not repeat the advice", async (tree, words) => {
   const it = startSession(tree);
   it.open(home, files[home]);
   await it.session.waitForLiveReads(home);
