@@ -158,7 +158,7 @@ export const visibleDocumentsNotification: NotificationType<{ readonly uris: rea
 /** Client to server: clear all caches and reload live objects, schemas and files. */
 export const refreshNotification: NotificationType<undefined> = "fieldOwnership/refresh";
 
-/** Client to server: the cluster that a document is compared with. */
+/** Client to server: the cluster that an open document is compared with. For any other URI, the settings of its folder decide. */
 export const targetClusterRequest: RequestType<{ readonly uri: string }, TargetClusterResponse> = "fieldOwnership/target";
 export type TargetClusterResponse = TargetCluster | { readonly problem: string };
 export interface TargetCluster {

@@ -23,6 +23,7 @@ const mayImport: Record<string, readonly string[]> = {
   "shared/yaml/": ["shared/fieldpath/"],
   "shared/manifest/": ["shared/fieldpath/", "shared/schema/", "shared/typed/", "shared/yaml/", "yaml"],
   "shared/ownership/": ["shared/"],
+  "shared/changeBase.ts": [],
   "shared/messages.ts": [],
   "shared/protocol/": ["shared/messages.ts"],
   "shared/settings.ts": [],
@@ -34,6 +35,7 @@ const mayImport: Record<string, readonly string[]> = {
   "server/editor/": [...belowFrontEnds, "vscode-languageserver", "vscode-languageserver-textdocument"],
   "server/cli/": [...belowFrontEnds, "commander", "diff"],
   "client/": [
+    "shared/changeBase.ts",
     "shared/messages.ts",
     "shared/protocol/",
     "shared/settings.ts",

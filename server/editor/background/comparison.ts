@@ -1,20 +1,22 @@
 /**
- * Plans the changes in one repository as `check --changed-since` does, or without live objects as `check --base` does. The indexes, the
- * renderers' caches and the predictions are kept between plans, so that an edit costs only what it reaches.
+ * Plans the changes in one repository as `check --changed-since` does, or as `check --base` does where the cluster shows no
+ * live objects. The indexes, the renderers' caches and the predictions are kept between plans, so that an edit costs only what it reaches.
  */
 import { setImmediate } from "node:timers/promises";
+import type { ChangeBase } from "../../../shared/changeBase.ts";
 import { couldBeManifest } from "../../../shared/manifest/couldBeManifest.ts";
 import { createOwnershipService } from "../../commit/planner/ownershipService.ts";
 import { createPredictionCache } from "../../commit/planner/predictionCache.ts";
 import { openServiceWorkspaces, type WorkspaceOptions } from "../../commit/planner/workspaces.ts";
 import { createUnknownCluster } from "../../commit/simulation/unknownCluster.ts";
+import type { Cluster } from "../../io/cluster/ports.ts";
 import { isWithin } from "../../io/files/findFiles.ts";
-import { findBaseRef, listCommittedFiles } from "../../io/files/git/changeBase.ts";
+import { findBaseOfRepository, listCommittedFiles } from "../../io/files/git/changeBase.ts";
 import { openRevision, type Revision } from "../../io/files/git/revision.ts";
 import { toMountPath } from "../../io/files/mounts.ts";
 import type { ResolvedProjectConfig } from "../../io/files/projectConfig.ts";
 import { selectListedFiles } from "../../unit/plan/openChanges.ts";
-import type { Plan, PlanOptions, PredictionCache } from "../../unit/types/plan.ts";
+import type { OwnershipService, Plan, PlanOptions, PredictionCache } from "../../unit/types/plan.ts";
 import {
   describeStates,
   explainSkippedInput,
@@ -25,6 +27,8 @@ import {
   toInputs,
   UnreadableInputError,
 } from "./changedTexts.ts";
+import { type ClusterFailures, createClusterFailures } from "./clusterFailures.ts";
+import { addSupplements, findSupplements, hasCheckedObject, isIncomplete } from "./fallback.ts";
 import { type KeptWorkspace, keepWorkspace } from "./keptWorkspace.ts";
 import type { ChangesQueries, Comparison } from "./model.ts";
 import { classifyInSlices, yieldToTyping } from "./yielding.ts";
@@ -36,6 +40,8 @@ export interface ComparisonRequest {
   hasLiveObjects(file: string, rules: ResolvedProjectConfig | undefined): Promise<boolean>;
   /** Called if the last plan turns out not to hold. */
   onOutdated(): void;
+  /** After a failed read, this client, which must remember no answers, is asked again. `onChange` is called once it answers otherwise. */
+  readonly recovery?: { loadCluster(): Promise<Cluster>; onChange(): void };
   readonly signal: AbortSignal;
 }
 
@@ -59,23 +65,58 @@ interface Baseline {
   readonly base: KeptWorkspace;
   /** The changed files as the head's indexes last saw them. */
   states: TextsByPath;
+  /** What the kept renderings were made for. */
+  renderedFor?: Reference;
+}
+
+/** What the changes are compared with. */
+type Reference = "cluster" | "base";
+
+/** The state of the files that one plan is about. */
+interface Sides {
+  readonly baseline: Baseline;
+  readonly opened: Revision;
+  readonly changedFiles: readonly string[];
+  readonly changedTexts: TextsByPath;
+  readonly ref: string;
+}
+
+interface Planned extends Pick<Comparison, "plans" | "isSimulated" | "clusterProblem">, Pick<OwnershipService, "accountForFiles"> {
+  planUnit(unitId: string, options: PlanOptions): Promise<readonly Plan[]>;
 }
 
 const maxChangedInputs = 5_000;
 /** A larger repository is not read on the chance of an edit. */
 const maxPreparedInputs = 5_000;
+const firstPatienceMs = 10_000;
 const readsSimulatedReleases: PlanOptions = { readReleases: { onRead: () => undefined, onProblem: () => undefined } };
 
 export function createComparisonPlanner(root: string): ComparisonPlanner {
   let baseline: Baseline | undefined;
-  let onDisk: { readonly ref: string; readonly revision: Revision; readonly unsavedNames: string } | undefined;
-  let predictions: { readonly cache: PredictionCache; readonly scope: string } | undefined;
-  let last: { readonly comparison: Comparison; readonly planUnit: ChangesQueries["planUnit"]; dispose(): void } | undefined;
+  let onDisk: { readonly base: ChangeBase; readonly revision: Revision; readonly unsavedNames: string } | undefined;
+  const predictions = new Map<Reference, { readonly cache: PredictionCache; readonly scope: string }>();
+  /** The failed reads that the kept predictions rest on. */
+  let failures: ClusterFailures | undefined;
+  /** Set while the cluster of these changed files is down, so that an edit does not wait for it again. */
+  let outageScope: string | undefined;
+  let patienceMs = firstPatienceMs;
+  let last: { readonly comparison: Comparison; readonly planUnit: Planned["planUnit"] } | undefined;
+  /** Ends the services and the retries of the last plan. */
+  const cleanUps: (() => void)[] = [];
   let isLastValid = false;
 
   function forgetLast(): void {
-    last?.dispose();
+    for (const cleanUp of cleanUps.splice(0)) cleanUp();
     last = undefined;
+  }
+
+  function forgetPredictions(isOnlyCluster: boolean): void {
+    predictions.clear();
+    isLastValid = false;
+    // An outage does not end with the age of the answers: the retries notice its end.
+    if (!isOnlyCluster || outageScope === undefined) [failures, outageScope] = [undefined, undefined];
+    baseline?.head.forgetRenderings(isOnlyCluster);
+    baseline?.base.forgetRenderings(isOnlyCluster);
   }
 
   async function plan(request: ComparisonRequest): Promise<Comparison | undefined> {
@@ -89,11 +130,12 @@ export function createComparisonPlanner(root: string): ComparisonPlanner {
         const found = await openBase(root, options);
         onDisk?.revision.close();
         onDisk = undefined;
-        if (found === undefined || "problem" in found) return found && { ...empty, ...found };
+        if (found === undefined || "problem" in found) return found && { ...empty, ...found.base, problem: found.problem };
         onDisk = { ...found, unsavedNames };
       }
-      const { ref, revision } = onDisk;
-      empty = { ...empty, ref };
+      const { base, revision } = onDisk;
+      const { ref } = base;
+      empty = { ...empty, ...base };
       const opened = { ...revision, changedFiles: [...new Set([...revision.changedFiles, ...unsavedTexts.keys()])].sort() };
       const changedFiles = opened.changedFiles.filter((file) => options.disk.roots.some((folder) => isWithin(file, folder)));
       if (changedFiles.length === 0) {
@@ -107,38 +149,94 @@ export function createComparisonPlanner(root: string): ComparisonPlanner {
       const states = await describeStates(opened.changedFiles, changedTexts);
       if (baseline === undefined || !(await holdsFor(baseline, opened, changedInputs))) {
         request.onOutdated();
+        forgetPredictions(true);
         baseline = await openBaseline(opened, options, await listBaseInputs(opened, options));
-        [predictions, isLastValid] = [undefined, false];
       }
       const { states: formerStates, head, texts } = baseline;
       const touchedFiles = [...new Set([...formerStates.keys(), ...states.keys()])].filter(
         (file) => formerStates.get(file) !== states.get(file),
       );
-      if (touchedFiles.length === 0 && isLastValid && last !== undefined) return { ...last.comparison, ref };
+      if (touchedFiles.length === 0 && isLastValid && last !== undefined) return { ...last.comparison, ...base };
       request.onOutdated();
       forgetLast();
       baseline.states = states;
-      predictions?.cache.invalidate(touchedFiles);
+      for (const { cache } of predictions.values()) cache.invalidate(touchedFiles);
       const isManifest = (file: string): boolean =>
         changedTexts.has(file) && (formerStates.has(file) ? !formerStates.get(file)?.startsWith("\0") : texts.has(file));
       await head.update({ touchedFiles, isRearranged: !touchedFiles.every(isManifest), unsavedTexts });
-      return await planAffectedUnits(request, { ...empty, changedFiles }, baseline, opened, changedTexts);
+      return { ...(await planChanges(request, { baseline, opened, changedFiles, changedTexts, ref })), ...base };
     } catch (error) {
       if (error instanceof UnreadableInputError) return { ...empty, problem: error.message };
       throw error;
     }
   }
 
-  async function planAffectedUnits(
-    { options, hasLiveObjects, signal }: ComparisonRequest,
-    { ref, changedFiles }: Comparison,
-    { head, base, texts }: Baseline,
-    opened: Revision,
-    changedTexts: TextsByPath,
-  ): Promise<Comparison> {
-    isLastValid = true;
+  async function planChanges(request: ComparisonRequest, sides: Sides): Promise<Comparison> {
+    const { changedFiles, changedTexts, ref } = sides;
+    const { head, texts } = sides.baseline;
     await head.files.refresh(changedFiles);
-    const isSimulated = !(await someAsync(changedFiles, (file) => hasLiveObjects(file, head.files.getRules(file))));
+    try {
+      const hasLiveObjects = await someAsync(changedFiles, (file) => request.hasLiveObjects(file, head.files.getRules(file)));
+      const { planUnit, accountForFiles, ...result } = await (hasLiveObjects
+        ? planWithFallback(request, sides)
+        : planAgainst("base", request, sides));
+      const { plans } = result;
+      const skippedFiles = changedFiles.flatMap((file) => {
+        const reason = explainSkippedInput(request.options.disk.roots, file, changedTexts.get(file) ?? texts.get(file));
+        const isCovered = (): boolean =>
+          head.files.getRole(file).kind === "savedLive" || plans.some((one) => one.texts.files.includes(file));
+        return reason === undefined || isCovered() ? [] : { file, reason };
+      });
+      const [changed, skipped] = [new Set(changedFiles), new Set(skippedFiles.map(({ file }) => file))];
+      const accounts = await accountForFiles({ plans, isInScope: (file) => changed.has(file) && !skipped.has(file) });
+      const comparison = { ...result, ref, changedFiles, skippedFiles, uncheckedFiles: selectListedFiles(accounts) };
+      [last, isLastValid] = [{ comparison, planUnit }, true];
+      return comparison;
+    } catch (error) {
+      forgetLast();
+      throw error;
+    }
+  }
+
+  /** Plans against the cluster, and against the base for what the cluster did not show. */
+  async function planWithFallback(request: ComparisonRequest, sides: Sides): Promise<Planned> {
+    const scope = sides.changedFiles.join("\n");
+    // Other files may belong to another cluster.
+    if (outageScope !== undefined && outageScope !== scope) forgetPredictions(false);
+    // A cluster that is merely slow must get through in the end.
+    failures ??= createClusterFailures(patienceMs, () => (patienceMs *= 2));
+    const { observe, getWorst, hasAnswer, isAbsent, retry } = failures;
+    const { options, recovery } = request;
+    const { cluster: loadCluster } = options;
+    const observedOptions = { ...options, ...(loadCluster && { cluster: () => loadCluster().then(observe) }) };
+    const live = outageScope === undefined ? await planAgainst("cluster", { ...request, options: observedOptions }, sides) : undefined;
+    const failure = getWorst();
+    const isUnseen = !hasAnswer() && !live?.plans.some(hasCheckedObject);
+    const isDown = isUnseen && failure?.state !== "refused";
+    if (live !== undefined && (failure === undefined || !(isDown || live.plans.some(isIncomplete)))) return live;
+
+    if (recovery !== undefined) cleanUps.push(retry(recovery.loadCluster, recovery.onChange));
+    if (live !== undefined && !sides.opened.isComplete) return live;
+    if (isDown) outageScope = scope;
+    const simulated = { ...(await planAgainst("base", request, sides)), ...(failure && { clusterProblem: failure.message }) };
+    if (live === undefined || isUnseen) return simulated;
+    const supplements = findSupplements(live.plans, simulated.plans, isAbsent);
+    if (supplements.size === 0) return live;
+    return {
+      ...simulated,
+      plans: addSupplements(live.plans, simulated.plans, supplements),
+      accountForFiles: live.accountForFiles,
+      async planUnit(unitId, planOptions) {
+        const livePlans = supplements.get(unitId) === "whole" ? [] : await live.planUnit(unitId, planOptions);
+        return addSupplements(livePlans, supplements.has(unitId) ? await simulated.planUnit(unitId, planOptions) : [], supplements);
+      },
+    };
+  }
+
+  async function planAgainst(reference: Reference, { options, signal }: ComparisonRequest, sides: Sides): Promise<Planned> {
+    const { opened, changedFiles, changedTexts, ref } = sides;
+    const { head, base, texts } = sides.baseline;
+    const isSimulated = reference === "base";
     if (isSimulated && !opened.isComplete) throw new UnreadableInputError(`this partial clone lacks the files of ${ref}`);
     const simulation: Partial<WorkspaceOptions> = {
       settings: { ...options.settings, "cluster.connect": "auto" },
@@ -149,54 +247,43 @@ export function createComparisonPlanner(root: string): ComparisonPlanner {
       ...(isSimulated && simulation),
       openRevisionWorkspace: () => yieldToTyping(base, signal),
     });
-    try {
-      signal.throwIfAborted();
-      const changed = new Set(changedFiles);
-      const inputs = toInputs([...[...texts].filter(([file]) => !changed.has(file)), ...changedTexts]);
-      const baseInputs = toInputs([...texts].map(([file, text]) => [toMountPath(opened, file), text]));
-      await classifyInSlices(head, inputs, signal);
-      const units = await service.findUnits(inputs, {
-        whole: true,
-        base: { revision: opened, inputs: baseInputs, only: undefined, isSimulated, keepsUnaffected: false },
-      });
-      signal.throwIfAborted();
-      // What a unit sees of the base depends on which other units are affected, and a new file can join any unit.
-      const scope = JSON.stringify([isSimulated, units.map(({ id }) => id), changedFiles, changedTexts.size]);
-      if (predictions?.scope !== scope) predictions = { scope, cache: createPredictionCache() };
-      const { cache } = predictions;
-      async function analyze(planOptions: PlanOptions, onlyUnitId?: string): Promise<readonly Plan[]> {
-        const plans: Plan[] = [];
-        const reuse = { cache, ...(onlyUnitId !== undefined && { onlyUnitId }) };
-        for await (const unitPlan of service.analyze(units, { ...planOptions, ...(isSimulated && readsSimulatedReleases) }, reuse)) {
-          if (!unitPlan.isUnaffected) plans.push(service.applyScope(unitPlan));
-          // Yield to the event loop, so that keystrokes are answered.
-          await setImmediate();
-        }
-        return plans;
+    cleanUps.push(service.dispose);
+    signal.throwIfAborted();
+    renderFor(sides.baseline, reference);
+    const changed = new Set(changedFiles);
+    const inputs = toInputs([...[...texts].filter(([file]) => !changed.has(file)), ...changedTexts]);
+    const baseInputs = toInputs([...texts].map(([file, text]) => [toMountPath(opened, file), text]));
+    await classifyInSlices(head, inputs, signal);
+    const units = await service.findUnits(inputs, {
+      whole: true,
+      base: { revision: opened, inputs: baseInputs, only: undefined, isSimulated, keepsUnaffected: false },
+    });
+    signal.throwIfAborted();
+    // What a unit sees of the base depends on which other units are affected, and a new file can join any unit.
+    const scope = JSON.stringify([units.map(({ id }) => id), changedFiles, changedTexts.size]);
+    const kept = predictions.get(reference);
+    const cache = kept?.scope === scope ? kept.cache : createPredictionCache();
+    predictions.set(reference, { scope, cache });
+    async function analyze(planOptions: PlanOptions, onlyUnitId?: string): Promise<readonly Plan[]> {
+      renderFor(sides.baseline, reference);
+      const plans: Plan[] = [];
+      const reuse = { cache, ...(onlyUnitId !== undefined && { onlyUnitId }) };
+      for await (const unitPlan of service.analyze(units, { ...planOptions, ...(isSimulated && readsSimulatedReleases) }, reuse)) {
+        if (!unitPlan.isUnaffected) plans.push(service.applyScope(unitPlan));
+        // Yield to the event loop, so that keystrokes are answered.
+        await setImmediate();
       }
-      // The plan stops between units. A signal would also cut predictions short, which could then not be kept.
-      const plans = await analyze({ onProgress: () => signal.throwIfAborted() });
-      const skippedFiles = changedFiles.flatMap((file) => {
-        const reason = explainSkippedInput(options.disk.roots, file, changedTexts.get(file) ?? texts.get(file));
-        const isCovered = (): boolean =>
-          head.files.getRole(file).kind === "savedLive" || plans.some((one) => one.texts.files.includes(file));
-        return reason === undefined || isCovered() ? [] : { file, reason };
-      });
-      const skipped = new Set(skippedFiles.map(({ file }) => file));
-      const accounts = await service.accountForFiles({ plans, isInScope: (file) => changed.has(file) && !skipped.has(file) });
-      const comparison = { ref, isSimulated, changedFiles, plans, skippedFiles, uncheckedFiles: selectListedFiles(accounts) };
-      last = { comparison, planUnit: async (id, planOptions) => (await analyze(planOptions, id))[0], dispose: service.dispose };
-      return comparison;
-    } catch (error) {
-      service.dispose();
-      throw error;
+      return plans;
     }
+    // The plan stops between units. A signal would also cut predictions short, which could then not be kept.
+    const plans = await analyze({ onProgress: () => signal.throwIfAborted() });
+    return { plans, isSimulated, accountForFiles: service.accountForFiles, planUnit: (id, planOptions) => analyze(planOptions, id) };
   }
 
   return {
     plan,
     planUnit: async (unitId, options) =>
-      last?.comparison.plans.some(({ unit }) => unit.id === unitId) ? last.planUnit(unitId, options) : undefined,
+      last?.comparison.plans.some(({ unit }) => unit.id === unitId) ? (await last.planUnit(unitId, options))[0] : undefined,
     async prepare(options, openTexts) {
       const openFiles = [...openTexts].flatMap(([file, text]) => (isWithin(file, root) && couldBeManifest(text) ? file : []));
       if (baseline !== undefined || onDisk?.revision.changedFiles.length !== 0 || openFiles.length === 0) return;
@@ -213,11 +300,7 @@ export function createComparisonPlanner(root: string): ComparisonPlanner {
       current.revision.close();
       if (current.revision.commit === revision.commit && current.revision.changedFiles.length === 0) baseline = prepared;
     },
-    forgetPredictions(isOnlyCluster) {
-      [predictions, isLastValid] = [undefined, false];
-      baseline?.head.forgetRenderings(isOnlyCluster);
-      baseline?.base.forgetRenderings(isOnlyCluster);
-    },
+    forgetPredictions,
     dispose() {
       forgetLast();
       onDisk?.revision.close();
@@ -225,13 +308,20 @@ export function createComparisonPlanner(root: string): ComparisonPlanner {
   };
 }
 
+/** A rendering may hold what it looked up in the cluster, so it serves one reference only. */
+function renderFor(baseline: Baseline, reference: Reference): void {
+  if ((baseline.renderedFor ?? reference) !== reference) for (const side of [baseline.head, baseline.base]) side.forgetRenderings(true);
+  baseline.renderedFor = reference;
+}
+
 /** Opens the merge base of HEAD and the branch that it will be merged into. Undefined if the repository has no commit. */
 async function openBase(root: string, { settings, disk, catalog }: WorkspaceOptions) {
   const gitRequest = { roots: disk.roots, env: catalog?.env ?? process.env };
-  const ref = settings["changes.base"] || (await findBaseRef(root, gitRequest));
-  if (ref === undefined) return undefined;
-  const revision = await openRevision(root, ref, { ...gitRequest, isMergeBase: true });
-  return "problem" in revision ? { ref, ...revision } : { ref, revision };
+  const chosenRef = settings["changes.base"];
+  const base: ChangeBase | undefined = chosenRef === "" ? await findBaseOfRepository(root, gitRequest) : { ref: chosenRef };
+  if (base === undefined) return undefined;
+  const revision = await openRevision(root, base.ref, { ...gitRequest, isMergeBase: true });
+  return "problem" in revision ? { base, ...revision } : { base, revision };
 }
 
 /** The base is read from the working tree where that had not changed, so a file that changed during the reading spoils the baseline. */

@@ -8,6 +8,10 @@ export interface Comparison {
   readonly ref: string;
   /** Set if no live objects are available, so that the plans compare with what the base deploys. */
   readonly isSimulated: boolean;
+  /** Why the cluster was not seen, as a whole or for some objects. `isSimulated` is then set. */
+  readonly clusterProblem?: string;
+  /** Set if `ref` is the branch's own copy on a remote, so that pushed commits are not covered. */
+  readonly coversOnlyUnpushed?: true;
   readonly changedFiles: readonly string[];
   /** The plans of the units that the changes affect. */
   readonly plans: readonly Plan[];

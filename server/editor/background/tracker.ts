@@ -75,6 +75,7 @@ export function createChangeTracker({ getOptions, listOpenTexts, isHalfTyped, ha
       mayDiskHaveChanged,
       hasLiveObjects,
       onOutdated: markOutdated,
+      ...(loadCluster && { recovery: { loadCluster, onChange: () => invalidate("cluster") } }),
       signal,
     };
     const comparisons: Comparison[] = [];

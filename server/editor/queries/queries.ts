@@ -1,5 +1,6 @@
 /** The editor's queries about open files, with the work done in one module per feature. Each answer is about the newest text. */
 
+import { fileURLToPath } from "node:url";
 import { parsePathRules } from "../../../shared/manifest/pathRules.ts";
 import { findHelmReleaseOfObject } from "../../unit/liveState/releases.ts";
 import { noObjectHereMessage, type QueryContext } from "../../unit/queries/context.ts";
@@ -18,7 +19,7 @@ import { describeFileStatus } from "./unitStatus.ts";
 
 export function createEditorQueries(context: QueryContext): Omit<EditorQueries, keyof ObjectQueries> {
   const { withFile, withObjectAt, analysis, verifications } = context;
-  const { openFiles, clusters, releases } = context.sources;
+  const { openFiles, clusters, releases, targets } = context.sources;
   const noObject = { problem: noObjectHereMessage };
   return {
     getStatus: (uri) => withFile(uri, undefined, (file) => describeFileStatus(context, file)),
@@ -52,8 +53,8 @@ export function createEditorQueries(context: QueryContext): Omit<EditorQueries, 
     verifyAt: (uri, offset, confirmedDryRun) =>
       withObjectAt(uri, offset, createFailedDryRunReport(noObjectHereMessage), (object) => verifications.run(object, confirmedDryRun)),
     async getTarget(uri) {
-      const file = openFiles.get(uri);
-      return file === undefined ? { problem: "The document is not open" } : clusters.resolveTarget(file.target);
+      const target = openFiles.get(uri)?.target ?? targets.resolve(uri.startsWith("file:") ? fileURLToPath(uri) : undefined, undefined);
+      return clusters.resolveTarget(target);
     },
   };
 }

@@ -1,0 +1,116 @@
+/**
+ * Fills in from the base revision what the cluster did not show. Invariant: a loss that the base shows is dropped only if the cluster has
+ * answered for that object. What the cluster did show, such as a conflict, is kept.
+ */
+import type { ObjectKey } from "../../io/cluster/ports.ts";
+import { getObjectId, type ObjectId } from "../../repository/deployers/objectId.ts";
+import { losesData } from "../../unit/plan/dataLoss.ts";
+import { isForOtherCluster } from "../../unit/plan/otherCluster.ts";
+import type { Plan, PlannedObject, SourceTexts } from "../../unit/types/plan.ts";
+
+/** What one unit takes from its plan against the base: all of it, or these objects and the unit's own losses. */
+export type Supplement = "whole" | ReadonlySet<ObjectId>;
+
+const identify = ({ object }: PlannedObject): ObjectId => getObjectId(object);
+const isChecked = ({ notChecked }: PlannedObject): boolean => notChecked === undefined;
+
+export function hasCheckedObject({ objects }: Plan): boolean {
+  return objects.some(isChecked);
+}
+
+/** Whether a failed read may have hidden something of this unit. */
+export function isIncomplete(plan: Plan): boolean {
+  return !isForOtherCluster(plan) && (hasGap(plan) || !plan.objects.every(isChecked));
+}
+
+/** To accept a refusal is not to accept a loss. */
+function hasGap({ gaps, outOfScope }: Plan): boolean {
+  return gaps.length + outOfScope.length > 0;
+}
+
+/** Decides what each unit takes from the base, by its ID. A unit that takes nothing is left out. */
+export function findSupplements(
+  livePlans: readonly Plan[],
+  basePlans: readonly Plan[],
+  isAbsent: (key: ObjectKey) => boolean,
+): ReadonlyMap<string, Supplement> {
+  const livePlansById = new Map(livePlans.map((plan) => [plan.unit.id, plan]));
+  const checkedIds = new Set(livePlans.flatMap(({ objects }) => objects.filter(isChecked).map(identify)));
+  const isUnseen = (planned: PlannedObject): boolean => !checkedIds.has(identify(planned)) && !isAbsent(planned.object);
+
+  function findSupplement(basePlan: Plan): Supplement | undefined {
+    const livePlan = livePlansById.get(basePlan.unit.id);
+    if (livePlan !== undefined && !isIncomplete(livePlan)) return undefined;
+    if (livePlan !== undefined && isUnanswered(livePlan)) return "whole";
+    // A plan without a gap has looked for deletions, so it can be wrong only about the objects that it lists as not checked.
+    const listedIds = livePlan && !hasGap(livePlan) && hasCheckedObject(livePlan) ? new Set(livePlan.objects.map(identify)) : undefined;
+    const lostIds = listLosses(basePlan)
+      .filter(([lost]) => isUnseen(lost) && (listedIds?.has(identify(lost)) ?? true))
+      .flatMap((objects) => objects.map(identify));
+    const hasHiddenUnitLoss = basePlan.findings.some(losesData) && !livePlan?.findings.some(losesData);
+    if (lostIds.length === 0 && !hasHiddenUnitLoss) return undefined;
+    return livePlan === undefined ? "whole" : new Set(lostIds);
+  }
+
+  return new Map(
+    basePlans.flatMap((basePlan) => {
+      const supplement = findSupplement(basePlan);
+      return supplement === undefined ? [] : [[basePlan.unit.id, supplement] as const];
+    }),
+  );
+}
+
+function isUnanswered(plan: Plan): boolean {
+  const reasons = [...plan.gaps, ...plan.objects.flatMap(({ notChecked }) => notChecked ?? [])];
+  return !hasCheckedObject(plan) && reasons.some(({ cause }) => cause === "unreachable" || cause === "not-permitted");
+}
+
+/** Lists each lost object, followed by the one that takes its place if the loss is reported there. */
+function listLosses({ objects }: Plan): readonly (readonly [PlannedObject, ...PlannedObject[]])[] {
+  const predecessorsById = new Map(
+    objects.flatMap((planned) => (planned.removal?.successor ? [[getObjectId(planned.removal.successor), planned] as const] : [])),
+  );
+  return objects
+    .filter(({ findings }) => findings.some(losesData))
+    .map((planned) => {
+      const predecessor = predecessorsById.get(identify(planned));
+      return predecessor === undefined ? [planned] : [predecessor, planned];
+    });
+}
+
+/** Combines the plans of the same units, or of one of them. */
+export function addSupplements(
+  livePlans: readonly Plan[],
+  basePlans: readonly Plan[],
+  supplements: ReadonlyMap<string, Supplement>,
+): readonly Plan[] {
+  const plansById = new Map(livePlans.map((plan) => [plan.unit.id, plan]));
+  for (const basePlan of basePlans) {
+    const { id } = basePlan.unit;
+    const [livePlan, supplement] = [plansById.get(id), supplements.get(id)];
+    if (supplement === undefined) continue;
+    plansById.set(id, livePlan === undefined || supplement === "whole" ? basePlan : addLosses(livePlan, basePlan, supplement));
+  }
+  return [...plansById.values()];
+}
+
+function addLosses(livePlan: Plan, basePlan: Plan, lostIds: ReadonlySet<ObjectId>): Plan {
+  const isLost = (planned: PlannedObject): boolean => lostIds.has(identify(planned));
+  return {
+    ...livePlan,
+    objects: [...livePlan.objects.filter((planned) => !isLost(planned)), ...basePlan.objects.filter(isLost)],
+    findings: [...livePlan.findings, ...(livePlan.findings.some(losesData) ? [] : basePlan.findings.filter(losesData))],
+    texts: joinTexts(livePlan.texts, basePlan.texts),
+  };
+}
+
+/** Both plans are of the same working tree, but each may blame a file that the other has not read. */
+function joinTexts(liveTexts: SourceTexts, baseTexts: SourceTexts): SourceTexts {
+  const select = (file: string): SourceTexts => (baseTexts.files.includes(file) ? baseTexts : liveTexts);
+  return {
+    files: [...new Set([...liveTexts.files, ...baseTexts.files])],
+    positionAt: (file, offset) => select(file).positionAt(file, offset),
+    isCurrent: (file, text) => select(file).isCurrent(file, text),
+    redactedLines: (file) => select(file).redactedLines(file),
+  };
+}
