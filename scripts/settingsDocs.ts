@@ -4,8 +4,7 @@
  */
 import { readFileSync } from "node:fs";
 import path from "node:path";
-import { groupBy } from "../shared/fieldpath/collections.ts";
-import { type SettingDefinition, settings } from "../shared/settings.ts";
+import { commonSettingNames, type SettingDefinition, settings } from "../shared/settings.ts";
 
 const root = path.resolve(import.meta.dirname, "..");
 const manifestPath = path.join(root, "package.json");
@@ -16,21 +15,25 @@ export const settingsFiles: readonly { readonly path: string; readonly text: () 
   { path: path.join(root, "docs/settings.md"), text: page },
 ];
 
-const named: readonly [name: string, setting: SettingDefinition<unknown>][] = Object.entries(settings).map(([name, setting]) => [
-  `fieldOwnership.${name}`,
-  setting,
-]);
+type NamedSetting = readonly [name: string, setting: SettingDefinition<unknown>];
+
+const named: readonly NamedSetting[] = Object.entries(settings).map(([name, setting]) => [`fieldOwnership.${name}`, setting]);
+const common = commonSettingNames.flatMap((commonName) => named.filter(([name]) => name === `fieldOwnership.${commonName}`));
+const advanced = named.filter((setting) => !common.includes(setting));
 
 function manifestWithSettings(): string {
   const manifest = JSON.parse(readFileSync(manifestPath, "utf8"));
   manifest.capabilities.untrustedWorkspaces.restrictedConfigurations = named.flatMap(([name, setting]) =>
     setting.restricted ? [name] : [],
   );
-  manifest.contributes.configuration = {
-    title: "Field Ownership",
-    properties: Object.fromEntries(named.map(([name, setting], order) => [name, { ...schemaOf(setting), order }])),
-  };
+  // VS Code shows a category that has the extension's name directly under the extension.
+  manifest.contributes.configuration = [toCategory(manifest.displayName, common, 0), toCategory("Advanced", advanced, 1)];
   return `${JSON.stringify(manifest, null, 2)}\n`;
+}
+
+function toCategory(title: string, group: readonly NamedSetting[], order: number): object {
+  const properties = Object.fromEntries(group.map(([name, setting], index) => [name, { ...schemaOf(setting), order: index }]));
+  return { title, order, properties };
 }
 
 function schemaOf(setting: SettingDefinition<unknown>): object {
@@ -45,19 +48,18 @@ function schemaOf(setting: SettingDefinition<unknown>): object {
 
 function page(): string {
   const intro = 'To change a setting, add it to `settings.json`, as in `"fieldOwnership.apply.manager": "team-cd"`.';
-  const groups = groupBy(named, ([, setting]) => whoMaySet(setting));
-  const sections = [...groups].map(([heading, group]) => `## ${heading}\n\n${group.map(formatItem).join("\n")}`);
-  return `# Settings\n\n${intro} Defaults are in bold. \`npm run generate\` writes this page.\n\n${sections.join("\n\n")}\n`;
+  const sections = [common, advanced].map((group) => group.map(formatItem).join("\n"));
+  return `# Settings\n\n${intro} Defaults are in bold. \`npm run generate\` writes this page.\n\n${sections.join("\n\n## Advanced\n\n")}\n`;
 }
 
-function formatItem([name, setting]: (typeof named)[number]): string {
+function formatItem([name, setting]: NamedSetting): string {
   const values = (setting.values ?? [setting.default]).map((value) => (value === setting.default ? `**${code(value)}**` : code(value)));
-  return `- \`${name}\` (${values.join(", ")}): ${setting.description}`;
+  return `- \`${name}\` (${values.join(", ")}): ${setting.description}${describeRestriction(setting)}`;
 }
 
-function whoMaySet({ restricted, scope }: SettingDefinition<unknown>): string {
-  if (scope === "application" || scope === "machine") return "User settings only";
-  return restricted ? "User settings or a trusted workspace" : "User settings or any workspace";
+function describeRestriction({ restricted, scope }: SettingDefinition<unknown>): string {
+  if (scope === "application" || scope === "machine") return " Only user settings can set it.";
+  return restricted ? " A workspace can set it only once it is trusted." : "";
 }
 
 function code(value: unknown): string {

@@ -99,7 +99,7 @@ export const settings: { readonly [Name in keyof Settings]: SettingDefinition<Se
   "changes.base": {
     default: "",
     description:
-      "The branch that your changes are compared with, such as `origin/staging`. Empty: the upstream branch if it has another name than yours, and otherwise the default branch.",
+      "The branch that your changes are compared with, such as `origin/staging`. Empty: the branch that yours was created from, and otherwise the default branch.",
   },
   "verify.onSave": {
     default: false,
@@ -125,7 +125,7 @@ export const settings: { readonly [Name in keyof Settings]: SettingDefinition<Se
     restricted: true,
     scope: "application",
     description:
-      'Hosts from which trusted workspaces may download charts and kustomize bases, such as `ghcr.io`. "Allow or Revoke Fetching…" edits this list.',
+      'Hosts from which trusted workspaces may download charts and kustomize bases, such as `ghcr.io`. "Allow or revoke downloads…" in the status menu edits this list.',
   },
   "fetch.mirrors": {
     default: {},
@@ -152,6 +152,16 @@ export const settings: { readonly [Name in keyof Settings]: SettingDefinition<Se
     description: "Path of the `helm` that renders and pulls charts. Empty: the one on `PATH`.",
   },
 };
+
+/** The settings that people change, in the order in which they are shown. The others are listed under Advanced. */
+export const commonSettingNames: readonly (keyof Settings)[] = [
+  "cluster.context",
+  "cluster.kubeconfig",
+  "changes.base",
+  "apply.manager",
+  "rules.severities",
+  "owners.inline",
+];
 
 export const defaultSettings = Object.fromEntries(
   Object.entries(settings).map(([name, setting]) => [name, setting.default]),
