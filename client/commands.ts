@@ -16,16 +16,16 @@ import {
   openLiveObjectCommand,
   refreshCommand,
   showStatusMenuCommand,
-  targetClusterRequest,
 } from "../shared/messages.ts";
 import { previewApplyCommand } from "../shared/protocol/preview.ts";
+import { connect } from "./connect.ts";
 import type { ConnectionStore } from "./connections.ts";
 import { getParamsAtCursor, isSyncedWithServer } from "./documents.ts";
 import { explainWrite } from "./explainWrite.ts";
 import { type FeatureHost, runAtObject } from "./feature.ts";
 import type { LiveObjectViewer } from "./liveObjects.ts";
-import { showStatusMenu } from "./menu.ts";
-import { confirm, escapeUiText, notify, promptToOpenManifest } from "./plainText.ts";
+import { showMenu } from "./menu.ts";
+import { confirm, escapeUiText, notify } from "./plainText.ts";
 import type { DiffView } from "./preview/diffView.ts";
 
 export function registerCommands(host: FeatureHost, liveObjects: LiveObjectViewer, diffView: DiffView): void {
@@ -41,26 +41,13 @@ export function registerCommands(host: FeatureHost, liveObjects: LiveObjectViewe
       runAtObject(host, undefined, (location) => explainWrite(host, location, diffView)),
     ),
     registerCommand(dryRunCommand, (lens) => runAtObject(host, lens, (location) => tryDryRun(host, confirmedClusters, location))),
-    registerCommand(showStatusMenuCommand, (lens) => runAtObject(host, lens, (location) => showStatusMenu(host, location))),
+    registerCommand(showStatusMenuCommand, (lens?: DocumentPositionParams) => showMenu(host, lens ?? getParamsAtCursor())),
     registerCommand(refreshCommand, host.refreshServer),
     registerCommand("fieldOwnership.showLog", () => host.log.show()),
     registerCommand(applyFixCommand, (params: ApplyFixParams) => applyFix(host, params)),
     registerCommand(copyToClipboardCommand, copyFixCommand),
     registerCommand(explainRefusalCommand, (reason: string) => void notify(`${reason}.`)),
   );
-}
-
-/** "Connect to Cluster": shows which programs, files and hosts are involved before connecting. */
-async function connect(host: FeatureHost, link: DocumentPositionParams | undefined): Promise<void> {
-  // A hover link belongs to the editor under the mouse, which may not be the active one. When invoked from the walkthrough, no
-  // editor is active.
-  const editor = vscode.window.activeTextEditor ?? vscode.window.visibleTextEditors[0];
-  const uri = link?.uri ?? editor?.document.uri.toString();
-  const target = uri !== undefined && host.isServerStarted() ? await host.request(targetClusterRequest, { uri }) : undefined;
-  if (target === undefined) void promptToOpenManifest();
-  else if ("problem" in target) void notify(`Cannot connect: ${target.problem}.`);
-  else if (target.connected) void notify(`Already connected to context ${target.context} (${target.server}).`);
-  else if (await confirm(target.question, target.detail, "Connect")) await host.connections.add(target);
 }
 
 async function disconnect(connections: ConnectionStore): Promise<void> {

@@ -17,13 +17,22 @@ export function isManifest(document: vscode.TextDocument): boolean {
   return isSyncedWithServer(document) && (document.uri.path.endsWith("/.field-ownership.yaml") || couldBeManifest(document.getText()));
 }
 
+/** Kustomize needs no `kind` in its file, so only the name tells. */
+export function isKustomizationPath(file: string): boolean {
+  return /(?:^|\/)(?:kustomization\.ya?ml|Kustomization)$/.test(file);
+}
+
+export function isValuesPath(file: string): boolean {
+  return /(?:\/Chart|values[\w.-]{0,100})\.ya?ml$/.test(file);
+}
+
 /**
  * Whether a document may be a Helm values file. Values look like any other YAML, so this checks the file name, and then whether the nearest
  * `.field-ownership.yaml` names a release or chart.
  */
 export async function mayBeHelmValues(document: vscode.TextDocument): Promise<boolean> {
   if (!isSyncedWithServer(document) || document.languageId === "json") return false;
-  if (/(?:\/Chart|values[\w.-]{0,100})\.ya?ml$/.test(document.uri.path)) return true;
+  if (isValuesPath(document.uri.path)) return true;
   for (const folder of listEnclosingFolders(document.uri)) {
     const text = await readTextIfExists(vscode.Uri.joinPath(folder, ".field-ownership.yaml"));
     if (text !== undefined) return /\b(?:release|chart):/.test(text);

@@ -1,12 +1,12 @@
 /**
- * The extension's entry point, activated by a workspace with YAML files, or by the first YAML or JSON document. The language client is slow to load, so it is loaded
- * after activation and only when a document could be a manifest.
+ * The extension's entry point, activated by a workspace with YAML files, or by the first YAML or JSON document. The language client is slow
+ * to load, so it is loaded after activation, and only when there is something to check.
  */
 
 import * as vscode from "vscode";
+import { registerChooseBase } from "./changes/chooseBase.ts";
 import { registerCommands } from "./commands.ts";
 import { openConnectionStore } from "./connections.ts";
-import { holdsManifest, isManifest, mayBeHelmValues } from "./documents.ts";
 import { registerExplainError } from "./explain/applyError.ts";
 import { registerLiveObjectCommands } from "./explain/namedObject.ts";
 import type { FeatureHost } from "./feature.ts";
@@ -21,6 +21,7 @@ import { createDiffView } from "./preview/diffView.ts";
 import { registerApplyPreviews } from "./preview/previews.ts";
 import { registerSample } from "./sample.ts";
 import type { LanguageServerProxy } from "./server.ts";
+import { registerStartTriggers } from "./startTriggers.ts";
 import { registerChangesView } from "./units/changesView.ts";
 import { registerUnitView } from "./units/view.ts";
 
@@ -36,6 +37,7 @@ export function activate(context: vscode.ExtensionContext): void {
     await new Promise((resolve) => setImmediate(resolve));
     const { startServer } = await import("./server.ts");
     server = register(startServer(context, host, liveObjects, previews.listVisibleSources));
+    void vscode.commands.executeCommand("setContext", "fieldOwnership.isServerStarted", true);
     return server;
   };
   const ensureServer = (): Promise<LanguageServerProxy> => (serverPromise ??= loadServer());
@@ -56,7 +58,7 @@ export function activate(context: vscode.ExtensionContext): void {
   const diffView = createDiffView(host);
   const colors = createManagerColors(context.workspaceState);
   const previews = registerApplyPreviews(host, diffView);
-  register(registerSample(context));
+  register(registerSample(context), registerChooseBase());
   registerCommands(host, liveObjects, diffView);
   registerMigrationPreviews(host, diffView);
   registerConflictChoices(host, previews);
@@ -67,24 +69,8 @@ export function activate(context: vscode.ExtensionContext): void {
   registerFixCommands(host);
   registerOwnerDecorations(host, colors);
 
-  const startInBackground = (): void =>
-    void ensureServer().catch((error: unknown) => log.error("The language server did not start.", String(error)));
-  const startIfManifest = (document: vscode.TextDocument): void => {
-    if (serverPromise === undefined && isManifest(document)) startInBackground();
-  };
-  const onDocumentOpened = (document: vscode.TextDocument): void => {
-    startIfManifest(document);
-    if (serverPromise === undefined) void mayBeHelmValues(document).then((isValuesFile) => isValuesFile && startInBackground());
-  };
-  /** Deleting or renaming a manifest in the explorer is a change too, although no document need be open. */
-  const startIfHoldsManifest = async (uris: readonly vscode.Uri[]): Promise<void> => {
-    if (serverPromise === undefined && (await holdsManifest(uris))) startInBackground();
-  };
-  register(
-    vscode.workspace.onDidOpenTextDocument(onDocumentOpened),
-    vscode.workspace.onWillDeleteFiles((event) => event.waitUntil(startIfHoldsManifest(event.files))),
-    vscode.workspace.onWillRenameFiles((event) => event.waitUntil(startIfHoldsManifest(event.files.map(({ oldUri }) => oldUri)))),
-    vscode.workspace.onDidChangeTextDocument(({ document }) => startIfManifest(document)),
-  );
-  vscode.workspace.textDocuments.forEach(onDocumentOpened);
+  registerStartTriggers(host, {
+    isStarting: () => serverPromise !== undefined,
+    start: () => void ensureServer().catch((error: unknown) => log.error("The language server did not start.", String(error))),
+  });
 }

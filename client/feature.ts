@@ -12,7 +12,7 @@ export interface FeatureHost {
   readonly log: vscode.LogOutputChannel;
   readonly connections: ConnectionStore;
   readonly fetchConsent: FetchConsent;
-  /** The server starts when the first manifest is opened. */
+  /** The server starts when a manifest is opened or has changed. */
   isServerStarted(): boolean;
   /** Sends a request to the language server, starting the server first if needed. */
   request<Params, Result>(type: RequestType<Params, Result>, params: Params, token?: vscode.CancellationToken): Promise<Result>;

@@ -24,11 +24,13 @@ import {
   targetClusterRequest,
 } from "../shared/messages.ts";
 import { previewApplyCommand } from "../shared/protocol/preview.ts";
+import { showChangesCommand } from "../shared/protocol/units.ts";
+import { chooseBaseCommand } from "./changes/chooseBase.ts";
 import { revealSource } from "./documents.ts";
 import type { FeatureHost } from "./feature.ts";
 import { allowFetchingCommand } from "./fetchConsent.ts";
 import { openByNameCommand } from "./liveObjects.ts";
-import { escapeUiText, notify, promptToOpenManifest } from "./plainText.ts";
+import { escapeUiText, manageTrustCommand, notify } from "./plainText.ts";
 import { locateProjectConfig, saveInProjectConfig, toProjectConfigPath } from "./projectConfig.ts";
 import { createCommandRow, createSeparator, pickAndRun, pickYamlFile, type QuickPickRow } from "./quickPick.ts";
 import { createHelmReleasePicker } from "./releases.ts";
@@ -39,11 +41,20 @@ interface OpenMenu extends StatusMenu {
   readonly location: DocumentPositionParams;
 }
 
-/** Shows the menu, preselecting the row that the status item asks about. */
-export async function showStatusMenu(host: FeatureHost, location: DocumentPositionParams): Promise<void> {
-  const content = await host.request(statusMenuRequest, location);
-  if (content === null) return void promptToOpenManifest();
-  const menu: OpenMenu = { ...content, host, location };
+/** Shows the menu of the manifest at this location, or else only what needs no manifest. */
+export async function showMenu(host: FeatureHost, location: DocumentPositionParams | undefined): Promise<void> {
+  const content = location !== undefined && host.isServerStarted() ? await host.request(statusMenuRequest, location) : null;
+  if (content !== null && location !== undefined) return showFileMenu({ ...content, host, location });
+  const connectRow = createCommandRow("Connect…", connectCommand, connectNote);
+  await pickAndRun("Field Ownership", [vscode.workspace.isTrusted ? connectRow : trustRow, ...listWorkspaceRows(host)]);
+}
+
+const connectNote = "shows what will be read and run before connecting";
+const trustRow = createCommandRow("Trust this workspace…", manageTrustCommand, "required before any cluster is read");
+
+/** Preselects the row that the status item asks about. */
+async function showFileMenu(menu: OpenMenu): Promise<void> {
+  const { host, location } = menu;
   const releaseSetup = await createHelmReleasePicker(host, location, menu.ruleFile, menu.opensAt === "release");
   const onlyReleaseRow = menu.opensAt === "release" ? await releaseSetup?.offerOnlyRelease() : undefined;
   // Repeat the question about downloads, whose notification is easy to miss.
@@ -65,7 +76,6 @@ export async function showStatusMenu(host: FeatureHost, location: DocumentPositi
     description: escapeUiText(comparedWith.text),
     run: () => chooseCluster(menu),
   };
-  const connectNote = "shows what will be read and run before connecting";
   const connectRow = menu.canConnect ? createCommandRow("Connect…", connectCommand, connectNote, location) : undefined;
   const overlayRow: QuickPickRow | undefined = menu.overlays && {
     label: "Part of",
@@ -97,6 +107,8 @@ export async function showStatusMenu(host: FeatureHost, location: DocumentPositi
     ),
     createSeparator("Actions"),
     ...listActionRows(menu),
+    createSeparator("Workspace"),
+    ...listWorkspaceRows(host),
   ];
   await pickAndRun(
     errorRows.length === 0 ? "Field Ownership" : "Field Ownership: apply will fail",
@@ -105,14 +117,13 @@ export async function showStatusMenu(host: FeatureHost, location: DocumentPositi
   );
 }
 
-function listActionRows({ host, location, canCheck, canMove, hasLive, ruleFile }: OpenMenu): readonly QuickPickRow[] {
+function listActionRows({ location, canCheck, canMove, hasLive, ruleFile }: OpenMenu): readonly QuickPickRow[] {
   const { isTrusted } = vscode.workspace;
   return [
-    ...(isTrusted ? [] : [createCommandRow("Trust this workspace…", "workbench.trust.manage", "required before any cluster is read")]),
+    ...(isTrusted ? [] : [trustRow]),
     createCommandRow("Preview apply", previewApplyCommand, "what would change in the cluster", { uri: location.uri }),
     ...(canCheck ? [createCommandRow("Try a dry run", dryRunCommand, "the cluster's own answer; changes nothing", location)] : []),
     ...(hasLive ? [createCommandRow("Open the live object", openLiveObjectCommand, "with the manager of each field", location)] : []),
-    createCommandRow("Open a live object by name…", openByNameCommand, "such as deployment/web"),
     ...(hasLive
       ? [createCommandRow("Explain a write…", "fieldOwnership.explainWrite", "what a patch or a controller would do to it")]
       : []),
@@ -126,10 +137,22 @@ function listActionRows({ host, location, canCheck, canMove, hasLive, ruleFile }
           ),
         ]
       : []),
-    createCommandRow("Check workspace", "fieldOwnership.checkWorkspace", "all manifests, overlays and charts"),
-    createCommandRow("Refresh", refreshCommand),
     ...(ruleFile === undefined ? [] : [createCommandRow("Open .field-ownership.yaml", "vscode.open", "", vscode.Uri.file(ruleFile))]),
+  ];
+}
+
+/** Lists the commands that need no manifest. Most of them are not in the palette. */
+function listWorkspaceRows(host: FeatureHost): readonly QuickPickRow[] {
+  return [
+    createCommandRow("Show changes", showChangesCommand, "what your branch will do"),
+    createCommandRow("Choose the base…", chooseBaseCommand, "the branch that your changes start from"),
+    createCommandRow("Check workspace", "fieldOwnership.checkWorkspace", "all manifests, overlays and charts"),
+    createCommandRow("Explain an apply error", "fieldOwnership.explainError", "the one that you selected or copied"),
+    createCommandRow("Open a live object by name…", openByNameCommand, "such as deployment/web"),
+    createCommandRow("Allow or revoke downloads…", allowFetchingCommand, "of remote charts and bases"),
+    createCommandRow("Refresh", refreshCommand),
     ...(host.connections.list().length === 0 ? [] : [createCommandRow("Disconnect…", "fieldOwnership.disconnect")]),
+    createCommandRow("Open the sample", "fieldOwnership.openSample", "needs no cluster"),
     createCommandRow("Settings", "workbench.action.openSettings", "", "fieldOwnership"),
     createCommandRow("Show log", "fieldOwnership.showLog"),
   ];

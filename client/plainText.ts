@@ -20,6 +20,19 @@ export async function promptToOpenManifest(): Promise<void> {
   if (await notify("Open a manifest first.", { button: "Open Sample" })) await vscode.commands.executeCommand("fieldOwnership.openSample");
 }
 
+export const manageTrustCommand = "workbench.trust.manage";
+
+/** Says why a command needs a trusted workspace, and offers to trust it. */
+export async function promptToTrust(reason: string): Promise<void> {
+  if (await notify(reason, { button: "Manage Workspace Trust" })) await vscode.commands.executeCommand(manageTrustCommand);
+}
+
+/** Says what stands in the way, and offers the settings whose names start with `fieldOwnership.` and this prefix. */
+export async function promptToOpenSettings(problem: string, prefix: string): Promise<void> {
+  if (await notify(problem, { button: "Open Settings" }))
+    await vscode.commands.executeCommand("workbench.action.openSettings", `fieldOwnership.${prefix}`);
+}
+
 /**
  * A trace channel that logs only message names. A workspace setting could otherwise make the language client log whole messages,
  * including Secret values.

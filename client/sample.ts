@@ -1,5 +1,6 @@
 /** The "Open Sample" command: opens a folder of example manifests and saved live objects, for trying the extension without a cluster. */
 import * as vscode from "vscode";
+import { completeWalkthroughStep } from "./walkthrough.ts";
 
 const walkthroughId = "field-ownership.kubernetes-field-ownership#start";
 const initialSampleFile = "shop/storefront.yaml";
@@ -8,6 +9,7 @@ const initialCursorField = "replicas";
 export function registerSample({ extensionUri, globalStorageUri }: vscode.ExtensionContext): vscode.Disposable {
   const sampleFolder = vscode.Uri.joinPath(globalStorageUri, "sample");
   const isSampleOpen = vscode.workspace.workspaceFolders?.[0]?.uri.fsPath === sampleFolder.fsPath;
+  if (isSampleOpen) completeWalkthroughStep("sample");
   // A window that was just opened for the sample has no tabs yet.
   if (isSampleOpen && vscode.window.tabGroups.all.every(({ tabs }) => tabs.length === 0)) void showSampleFile(sampleFolder);
   return vscode.commands.registerCommand("fieldOwnership.openSample", async () => {

@@ -35,6 +35,7 @@ import type { FeatureHost } from "./feature.ts";
 import { findManifestOfLiveObject, type LiveObjectViewer } from "./liveObjects.ts";
 import { createRedactedTraceChannel } from "./plainText.ts";
 import { registerStatusBarItem } from "./statusBar.ts";
+import { completeWalkthroughStep } from "./walkthrough.ts";
 import { createServerHangMonitor } from "./watchServer.ts";
 
 export interface LanguageServerProxy extends vscode.Disposable, Pick<FeatureHost, "request"> {
@@ -83,6 +84,11 @@ export function startServer(
       revealOutputChannelOn: RevealOutputChannelOn.Never,
       synchronize: { configurationSection: settingsSection },
       middleware: {
+        async provideHover(document, position, token, next) {
+          const hover = await next(document, position, token);
+          if (hover) completeWalkthroughStep("why");
+          return hover;
+        },
         ...serverWatch.middleware,
         workspace: {
           handleApplyEdit: async (params, next) =>

@@ -1,11 +1,13 @@
 /** Editor decorations that show field managers: a note at the end of the current line, and a toggleable column like Git blame. */
 import * as vscode from "vscode";
+import { showStatusMenuCommand } from "../../shared/messages.ts";
 import { type LineOwners, lineOwnersRequest } from "../../shared/protocol/owners.ts";
 import type { Settings } from "../../shared/settings.ts";
 import { debounce } from "../debounce.ts";
 import { isSyncedWithServer } from "../documents.ts";
 import type { FeatureHost } from "../feature.ts";
 import { notify } from "../plainText.ts";
+import { completeWalkthroughStep } from "../walkthrough.ts";
 import type { ManagerColorLookup } from "./colors.ts";
 import { buildOwnerColumn, type OwnerColumn } from "./column.ts";
 
@@ -67,7 +69,8 @@ export function registerOwnerDecorations(host: FeatureHost, getColor: ManagerCol
   async function toggleOwnerColumn(): Promise<void> {
     isColumnVisible = !isColumnVisible;
     const hasOwners = await decorateVisibleEditors(() => true);
-    if (isColumnVisible && !hasOwners) void notify("No owners to show yet. They appear once a manifest is compared with its live object.");
+    if (isColumnVisible && hasOwners) completeWalkthroughStep("owners");
+    else if (isColumnVisible) void explainMissingOwners();
   }
 
   const debouncedUpdate = debounce(host, debounceMs, async (isCurrent) => void (await decorateVisibleEditors(isCurrent)));
@@ -82,6 +85,11 @@ export function registerOwnerDecorations(host: FeatureHost, getColor: ManagerCol
     vscode.workspace.onDidChangeTextDocument(({ document }) => debouncedUpdate.scheduleFor(document)),
     vscode.workspace.onDidChangeConfiguration(debouncedUpdate.schedule),
   );
+}
+
+async function explainMissingOwners(): Promise<void> {
+  const explanation = "No owners to show yet. They appear once a manifest is compared with its live object.";
+  if (await notify(explanation, { button: "Show Menu" })) await vscode.commands.executeCommand(showStatusMenuCommand);
 }
 
 function getLinesAroundViewport({ visibleRanges, document }: vscode.TextEditor): readonly [number, number] {

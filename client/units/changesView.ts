@@ -3,6 +3,7 @@ import * as vscode from "vscode";
 import { connectCommand } from "../../shared/messages.ts";
 import { previewApplyCommand } from "../../shared/protocol/preview.ts";
 import { type ChangesTree, changesTreeRequest, type OwnershipTreeNode, showChangesCommand } from "../../shared/protocol/units.ts";
+import { requireRepositories } from "../changes/repositories.ts";
 import { debounce } from "../debounce.ts";
 import type { FeatureHost } from "../feature.ts";
 import { allowFetchingCommand } from "../fetchConsent.ts";
@@ -28,6 +29,7 @@ export function registerChangesView(host: FeatureHost): void {
     // VS Code drops clicks while it reloads a tree.
     if (!isCurrent() || JSON.stringify(nextTree) === JSON.stringify(tree)) return;
     tree = nextTree;
+    view.message = "";
     void vscode.commands.executeCommand("setContext", "fieldOwnership.hasChanges", tree !== null);
     view.description = tree?.header ?? "";
     view.badge = tree?.harmCount ? { value: tree.harmCount, tooltip: `Failures and data losses: ${tree.harmCount}` } : undefined;
@@ -36,9 +38,14 @@ export function registerChangesView(host: FeatureHost): void {
   const debouncedRefresh = debounce(host, debounceMs, refresh);
 
   async function showChanges(): Promise<void> {
+    if (tree === null) {
+      if ((await requireRepositories()).length === 0) return;
+      // The server may have yet to start, and has no tree until its first plan.
+      if (tree === null) view.message = "Checking…";
+      await vscode.commands.executeCommand("setContext", "fieldOwnership.hasChanges", true);
+    }
+    await vscode.commands.executeCommand(`${viewId}.focus`);
     await refresh(() => true);
-    if (tree !== null) await vscode.commands.executeCommand(`${viewId}.focus`);
-    else void vscode.window.showInformationMessage("Changes are shown for a trusted workspace in a Git repository with a commit.");
   }
 
   host.register(

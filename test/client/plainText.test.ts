@@ -32,7 +32,7 @@ vi.mock("vscode", () => {
       activeTextEditor: { document: { uri: "file:///web.yaml" } },
       tabGroups: { onDidChangeTabs: () => disposable, onDidChangeTabGroups: () => disposable },
     },
-    workspace: { onDidCloseTextDocument: () => disposable, registerTextDocumentContentProvider: () => disposable },
+    workspace: { isTrusted: true, onDidCloseTextDocument: () => disposable, registerTextDocumentContentProvider: () => disposable },
     EventEmitter: class {},
     MarkdownString: class {},
     ThemeColor: class {},

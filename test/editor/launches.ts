@@ -2,7 +2,9 @@
 
 import { execFileSync } from "node:child_process";
 import { createHash } from "node:crypto";
+import { once } from "node:events";
 import { chmodSync, cpSync, existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { type AddressInfo, createServer } from "node:net";
 import { homedir } from "node:os";
 import path from "node:path";
 import { buildDeployers, programsIn } from "../cluster/repositories/programs.ts";
@@ -211,6 +213,26 @@ const changes: Launch = {
   },
 };
 
+/** A Flux repository without changes, and a kubeconfig whose server hangs up. */
+const start: Launch = {
+  suite: "start",
+  trusted: true,
+  prepare: async ({ workspace, aside }) => {
+    cpSync(path.join(repository, "test/data/ledger"), workspace, { recursive: true });
+    commitAll(workspace);
+    execFileSync("git", ["remote", "add", "origin", "https://git.example.com/acme/platform.git"], { cwd: workspace });
+    execFileSync("git", ["update-ref", "refs/remotes/origin/main", "HEAD"], { cwd: workspace });
+    const server = createServer((socket) => socket.destroy()).listen(0, "127.0.0.1");
+    await once(server, "listening");
+    const cluster = { server: `http://127.0.0.1:${(server.address() as AddressInfo).port}` };
+    const [kubeconfig, progress] = [path.join(aside, "kubeconfig"), path.join(aside, "progress")];
+    const contexts = [{ name: "shop", context: { cluster: "shop" } }];
+    writeFileSync(kubeconfig, JSON.stringify({ clusters: [{ name: "shop", cluster }], contexts, "current-context": "shop" }));
+    writeFileSync(progress, "0");
+    return { env: { KUBECONFIG: kubeconfig, EDITOR_TEST_PROGRESS: progress }, done: async () => void server.close() };
+  },
+};
+
 function commitAll(cwd: string): void {
   for (const args of [
     ["init", "--quiet", "--initial-branch=main"],
@@ -279,6 +301,7 @@ export const launches: readonly Launch[] = [
   withExamples("pictures"),
   neighbours,
   changes,
+  start,
   folders,
   restricted,
   withCluster("cluster"),

@@ -12,7 +12,7 @@ const toast = ".notifications-toasts .notification-list-item";
 
 /** The sample opens as a folder, in which this suite is started again. */
 async function openSample(): Promise<void> {
-  void vscode.commands.executeCommand("fieldOwnership.connect");
+  void vscode.commands.executeCommand("fieldOwnership.previewApply");
   await shows(`${toast} .monaco-button`, "Open Sample");
   await vscode.commands.executeCommand("notifications.clearAll");
   await vscode.commands.executeCommand("workbench.action.openWalkthrough", `${extensionId}#start`);

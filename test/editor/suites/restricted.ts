@@ -44,6 +44,12 @@ export const run: () => Promise<void> = suite({
     assert.equal(existsSync(trace), false);
   },
 
+  "connecting offers to trust the workspace": async () => {
+    await vscode.commands.executeCommand("fieldOwnership.connect");
+    await click(".notifications-toasts .monaco-button", "Manage Workspace Trust");
+    await shows(".workspace-trust-editor", "Trust");
+  },
+
   "once trusted, the user can connect, but a workspace setting cannot": async () => {
     await open("shop/settings.yaml");
     await click(".statusbar-item", "Restricted Mode");

@@ -1,0 +1,36 @@
+/** Finds the workspace's Git repositories whose changes are planned. */
+import * as vscode from "vscode";
+import { findChangeBase } from "../../shared/changeBase.ts";
+import { notify, promptToOpenSettings, promptToTrust } from "../plainText.ts";
+import { findRepositories, type Repository } from "./git.ts";
+
+export function getChangesSettings(): vscode.WorkspaceConfiguration {
+  return vscode.workspace.getConfiguration("fieldOwnership.changes");
+}
+
+/** An untrusted workspace has none, so that git never reads its configuration. */
+export function listRepositories(): readonly Repository[] {
+  if (!vscode.workspace.isTrusted || getChangesSettings().get("enabled") === false) return [];
+  const folders = vscode.workspace.workspaceFolders ?? [];
+  return findRepositories(folders.flatMap(({ uri }) => (uri.scheme === "file" ? uri.fsPath : [])));
+}
+
+/** Lists the repositories that have a commit. If there is none, it tells the user why, and offers the next step. */
+export async function requireRepositories(): Promise<readonly Repository[]> {
+  const repositories = listRepositories();
+  const bases = await Promise.all(repositories.map(({ git }) => findChangeBase(git)));
+  const committed = repositories.filter((_, index) => bases[index] !== undefined);
+  if (committed.length === 0) void explainMissingRepository();
+  return committed;
+}
+
+async function explainMissingRepository(): Promise<void> {
+  if (!vscode.workspace.isTrusted) return promptToTrust("Trust this workspace to see what your changes will do.");
+  if (getChangesSettings().get("enabled") === false) return promptToOpenSettings("Changes are switched off.", "changes.enabled");
+  const [button, command] =
+    vscode.workspace.workspaceFolders === undefined
+      ? ["Open Folder…", "vscode.openFolder"]
+      : ["Check Workspace", "fieldOwnership.checkWorkspace"];
+  if (await notify("Changes need git, and a folder in a Git repository with a commit.", { button }))
+    await vscode.commands.executeCommand(command);
+}

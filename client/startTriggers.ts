@@ -1,0 +1,84 @@
+/** Starts the language server once there is something to check: an open deployment file, or a changed one. */
+import * as vscode from "vscode";
+import { hasChangedDeploymentFiles } from "./changes/changedFiles.ts";
+import { holdsManifest, isKustomizationPath, isManifest, isSyncedWithServer, mayBeHelmValues } from "./documents.ts";
+import type { FeatureHost } from "./feature.ts";
+
+interface Starter {
+  isStarting(): boolean;
+  start(): void;
+}
+
+/** A checkout or an install reports many files, and Git is asked once for all of them. */
+const gitDelayMs = 1_000;
+
+export function registerStartTriggers(host: FeatureHost, starter: Starter): void {
+  registerDocumentTriggers(host, starter);
+  // Git is neither run nor watched during activation, and not at all if an open file starts the server.
+  const timer = setTimeout(() => starter.isStarting() || registerGitTriggers(host, starter), 0);
+  host.register({ dispose: () => clearTimeout(timer) });
+}
+
+function registerDocumentTriggers(host: FeatureHost, { isStarting, start }: Starter): void {
+  // An edit of a kustomization shows in the plan of the changes, which needs trust.
+  const isTrustedKustomization = (document: vscode.TextDocument): boolean =>
+    vscode.workspace.isTrusted && isSyncedWithServer(document) && isKustomizationPath(document.uri.path);
+  const startIfManifest = (document: vscode.TextDocument): void => {
+    if (!isStarting() && (isManifest(document) || isTrustedKustomization(document))) start();
+  };
+  const onDocumentOpened = (document: vscode.TextDocument): void => {
+    startIfManifest(document);
+    if (!isStarting()) void mayBeHelmValues(document).then((isValuesFile) => isValuesFile && start());
+  };
+  /** Deleting or renaming a manifest in the explorer is a change too, although no document need be open. */
+  const startIfHoldsManifest = async (uris: readonly vscode.Uri[]): Promise<void> => {
+    if (!isStarting() && (await holdsManifest(uris))) start();
+  };
+  host.register(
+    vscode.workspace.onDidOpenTextDocument(onDocumentOpened),
+    vscode.workspace.onWillDeleteFiles((event) => event.waitUntil(startIfHoldsManifest(event.files))),
+    vscode.workspace.onWillRenameFiles((event) => event.waitUntil(startIfHoldsManifest(event.files.map(({ oldUri }) => oldUri)))),
+    vscode.workspace.onDidChangeTextDocument(({ document }) => startIfManifest(document)),
+    vscode.workspace.onDidGrantWorkspaceTrust(() => vscode.workspace.textDocuments.forEach(startIfManifest)),
+  );
+  vscode.workspace.textDocuments.forEach(onDocumentOpened);
+}
+
+/** Asks Git now, and again whenever its answer may have changed, until the server runs. */
+function registerGitTriggers(host: FeatureHost, { isStarting, start }: Starter): void {
+  let timer: ReturnType<typeof setTimeout> | undefined;
+  let lastCheck = Promise.resolve();
+
+  async function check(): Promise<void> {
+    timer = undefined;
+    if (!isStarting() && (await hasChangedDeploymentFiles())) start();
+    if (isStarting()) subscriptions.dispose();
+  }
+  function enqueueCheck(): void {
+    lastCheck = lastCheck.then(check).catch(host.logError);
+  }
+  function scheduleCheck(): void {
+    timer ??= setTimeout(enqueueCheck, gitDelayMs);
+  }
+  function onFileEvent({ path }: vscode.Uri): void {
+    if (!path.includes("/node_modules/")) scheduleCheck();
+  }
+
+  const files = vscode.workspace.createFileSystemWatcher("**/{*.yaml,*.yml,*.tpl,*.env,Kustomization,.git/HEAD}");
+  // For a folder that is deleted or renamed, VS Code reports none of its files.
+  const deletions = vscode.workspace.createFileSystemWatcher("**/*", true, true);
+  const subscriptions = vscode.Disposable.from(
+    files,
+    deletions,
+    files.onDidCreate(onFileEvent),
+    files.onDidChange(onFileEvent),
+    files.onDidDelete(onFileEvent),
+    deletions.onDidDelete((uri) => /\.\w+$|\/\.git\//.test(uri.path) || onFileEvent(uri)),
+    vscode.workspace.onDidGrantWorkspaceTrust(scheduleCheck),
+    vscode.workspace.onDidChangeWorkspaceFolders(scheduleCheck),
+    vscode.workspace.onDidChangeConfiguration((event) => event.affectsConfiguration("fieldOwnership.changes") && scheduleCheck()),
+    { dispose: () => clearTimeout(timer) },
+  );
+  host.register(subscriptions);
+  enqueueCheck();
+}

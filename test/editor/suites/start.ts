@@ -1,0 +1,106 @@
+/** What starts the server, and the first commands. The server starts once per window, so the window is reloaded between the parts. */
+import assert from "node:assert/strict";
+import { execFileSync } from "node:child_process";
+import { readFileSync, writeFileSync } from "node:fs";
+import { env } from "node:process";
+import * as vscode from "vscode";
+import { agreeToConnect, extensionId, open, placeOf, row, squiggles, typeInMenu, workspaceFile } from "./editor.ts";
+import { click, hides, picture, shows, statusBar, textsOf } from "./page.ts";
+import { eventually, suite, type Tests } from "./suite.ts";
+
+const { executeCommand } = vscode.commands;
+const kustomization = "flux/apps/ledger/prod/kustomization.yaml";
+const entry = "  - backups.yaml\n";
+const treeRow = ".sidebar .monaco-list-row";
+const dialog = ".monaco-dialog-box";
+
+function git(...args: readonly string[]): void {
+  execFileSync("git", ["-c", "user.name=t", "-c", "user.email=t@example.test", ...args], { cwd: workspaceFile("").fsPath });
+}
+
+const showsLoss = (): Promise<void> =>
+  eventually("the loss", async () => assert.match(await statusBar(), /data loss: claim ledger\/ledger-backups/));
+
+const withoutChanges: Tests = {
+  "the palette has six commands and the sample, and the menu has the others": async () => {
+    await executeCommand("workbench.action.quickOpen", ">Field Ownership: ");
+    const titles = [
+      "Connect to Cluster",
+      "Open Sample",
+      "Preview Apply",
+      "Remove Fields I Don't Own",
+      "Show Changes",
+      "Show Menu",
+      "Toggle Field Owners",
+    ];
+    await eventually("the commands", async () => {
+      const labels = await textsOf(`${row} .label-name`);
+      assert.deepEqual(labels.flatMap((label) => label.split("Field Ownership: ")[1] ?? []).sort(), titles);
+    });
+    await click(row, "Show Menu");
+    await shows(row, "Explain an apply error");
+    await picture("start-menu");
+  },
+
+  "the first Show Changes opens the view": async () => {
+    await executeCommand("fieldOwnership.showChanges");
+    await shows(treeRow, "No changes");
+    await hides(".sidebar .message", "Checking…");
+  },
+
+  "the walkthrough connects without a manifest in front, and only then ticks its step": async () => {
+    const tick = '.gettingStartedContainer .complete[data-done-step-id$="#connect"]';
+    await executeCommand("workbench.action.openWalkthrough", `${extensionId}#start`);
+    await click(".gettingStartedContainer .step-title", "Connect to your cluster");
+    await click(".gettingStartedContainer .monaco-button", "Connect to Cluster");
+    await click(`${dialog} .monaco-button`, "Cancel");
+    await hides(dialog, "");
+    assert.deepEqual(await textsOf(tick), []);
+    await open("flux/apps/ledger/base/claim.yaml");
+    await executeCommand("workbench.action.previousEditor");
+    await click(".gettingStartedContainer .monaco-button", "Connect to Cluster");
+    await agreeToConnect("shop");
+    await shows(tick, "");
+  },
+};
+
+const withBareKustomization: Tests = {
+  "a kustomization without a kind starts the plan, and an unreachable cluster hides no loss": async () => {
+    const document = await open(kustomization);
+    const [edit, start] = [new vscode.WorkspaceEdit(), placeOf(document, entry)];
+    edit.delete(document.uri, new vscode.Range(start, start.translate(1)));
+    await vscode.workspace.applyEdit(edit);
+    await showsLoss();
+    await eventually("the squiggle", () => squiggles(document).length > 0);
+    await picture("start-unreachable");
+    git("switch", "--quiet", "--create", "work");
+    await document.save();
+    git("commit", "--quiet", "--all", "--message=Drop the backups");
+  },
+};
+
+const withCommittedChange: Tests = {
+  "a committed change shows its loss while no file is open": showsLoss,
+
+  "the user chooses the base": async () => {
+    await executeCommand("fieldOwnership.showChanges");
+    void executeCommand("fieldOwnership.chooseBase");
+    await shows(row, "origin/main");
+    await picture("start-base");
+    await typeInMenu("HEAD");
+    await eventually("no loss", async () => assert.doesNotMatch(await statusBar(), /data loss/));
+    assert.equal(vscode.workspace.getConfiguration("fieldOwnership").get("changes.base"), "HEAD");
+  },
+};
+
+export async function run(): Promise<void> {
+  const parts = [withoutChanges, withBareKustomization, withCommittedChange];
+  const progressFile = env.EDITOR_TEST_PROGRESS ?? "";
+  const index = Number(readFileSync(progressFile, "utf8"));
+  await suite(parts[index] ?? {})();
+  if (index + 1 === parts.length) return;
+  writeFileSync(progressFile, String(index + 1));
+  await executeCommand("workbench.action.closeAllEditors");
+  void executeCommand("workbench.action.reloadWindow");
+  await new Promise(() => undefined);
+}
