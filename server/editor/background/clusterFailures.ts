@@ -8,6 +8,8 @@ export interface ReadFailure {
   /** `refused` may concern one kind only. */
   readonly state: "refused" | "signedOut" | "unreachable";
   readonly message: string;
+  /** Set if the user may just not have connected. It is a failure only of a cluster that has answered other reads. */
+  readonly mayLackConsent?: true;
 }
 
 export interface ClusterFailures {
@@ -43,7 +45,9 @@ export function createClusterFailures(patienceMs: number, onSilence: () => void)
 
   const orSilence = (signal: AbortSignal): AbortSignal => AbortSignal.any([signal, silence.signal]);
   const listFailures = (): readonly FailedRead[] =>
-    [...failuresByResource.values()].sort((a, b) => Number(a.state === "refused") - Number(b.state === "refused"));
+    [...failuresByResource.values()]
+      .filter(({ mayLackConsent }) => hasAnswer || !mayLackConsent)
+      .sort((a, b) => Number(a.state === "refused") - Number(b.state === "refused"));
 
   function giveUp(): void {
     silence.abort();
@@ -148,7 +152,7 @@ function findListFailure(list: ObjectList): ReadFailure | undefined {
 }
 
 function findSearchFailure(found: ReleaseObjects): ReadFailure | undefined {
-  if ("problem" in found) return { state: "refused", message: found.problem };
+  if ("problem" in found) return { state: "refused", message: found.problem, mayLackConsent: true };
   const [kind] = found.unlistedKinds;
   return kind === undefined ? undefined : { state: "refused", message: `the objects of kind ${kind} could not be listed` };
 }

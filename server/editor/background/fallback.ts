@@ -42,12 +42,12 @@ export function findSupplements(
     const livePlan = livePlansById.get(basePlan.unit.id);
     if (livePlan !== undefined && !isIncomplete(livePlan)) return undefined;
     if (livePlan !== undefined && isUnanswered(livePlan)) return "whole";
-    // A plan without a gap has looked for deletions, so it can be wrong only about the objects that it lists as not checked.
+    // A plan without a gap has looked for deletions, so it can miss the loss only of the objects that it lists as not checked.
     const listedIds = livePlan && !hasGap(livePlan) && hasCheckedObject(livePlan) ? new Set(livePlan.objects.map(identify)) : undefined;
     const lostIds = listLosses(basePlan)
       .filter(([lost]) => isUnseen(lost) && (listedIds?.has(identify(lost)) ?? true))
       .flatMap((objects) => objects.map(identify));
-    const hasHiddenUnitLoss = basePlan.findings.some(losesData) && !livePlan?.findings.some(losesData);
+    const hasHiddenUnitLoss = listedIds === undefined && basePlan.findings.some(losesData) && !livePlan?.findings.some(losesData);
     if (lostIds.length === 0 && !hasHiddenUnitLoss) return undefined;
     return livePlan === undefined ? "whole" : new Set(lostIds);
   }

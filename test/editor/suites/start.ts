@@ -88,8 +88,8 @@ const withCommittedChange: Tests = {
     await shows(row, "origin/main");
     await picture("start-base");
     await typeInMenu("HEAD");
-    await eventually("no loss", async () => assert.doesNotMatch(await statusBar(), /data loss/));
-    assert.equal(vscode.workspace.getConfiguration("fieldOwnership").get("changes.base"), "HEAD");
+    await shows(".sidebar", "since HEAD");
+    await hides(treeRow, "Data loss");
   },
 };
 
