@@ -2,7 +2,7 @@ import { existsSync, globSync, readFileSync } from "node:fs";
 import path from "node:path";
 import { expect, test } from "vitest";
 
-const root = path.resolve(import.meta.dirname, "..");
+const root = path.resolve(import.meta.dirname, "../..");
 const readProse = (file: string): string => readFileSync(file, "utf8").replace(/^```.*?^```/gms, "");
 
 /** The anchors that GitHub gives to a page's headings. */

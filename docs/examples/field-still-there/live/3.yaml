@@ -1,0 +1,26 @@
+apiVersion: v1
+items:
+- apiVersion: v1
+  data:
+    mode: fast
+    region: eu
+  kind: ConfigMap
+  metadata:
+    creationTimestamp: "2026-12-29T04:52:55Z"
+    managedFields:
+    - apiVersion: v1
+      fieldsType: FieldsV1
+      fieldsV1:
+        f:data:
+          f:mode: {}
+          f:region: {}
+      manager: ci
+      operation: Apply
+      time: "2026-12-29T04:53:12Z"
+    name: flags
+    namespace: shop
+    resourceVersion: "242"
+    uid: cee1fafc-2ac9-4553-bf9c-b693dc790ce8
+kind: List
+metadata:
+  resourceVersion: ""

@@ -1,0 +1,2 @@
+# The pipeline has deployed the overlay.
+kubectl apply -k overlays/prod

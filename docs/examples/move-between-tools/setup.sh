@@ -1,0 +1,2 @@
+# Helm 4 has installed the application.
+helm install web chart -n shop

@@ -1,0 +1,4 @@
+namespace: shop
+resources:
+  - claim.yaml
+  - web.yaml

@@ -1,0 +1,6 @@
+spec:
+  template:
+    spec:
+      tolerations:
+        - {key: spot, operator: Exists}
+        - {key: dedicated, operator: Exists}
