@@ -48,7 +48,7 @@ function index(): string {
   const sections = Object.entries({ ...ruleCodesByTopic, Other: otherCodes }).filter(([, codes]) => codes.length > 0);
   return `# Rules
 
-Each finding has a code, and each code has a page here. A field gets one finding at most, and an error wins. The pages are made from the rules and their examples by \`npm run generate\`.
+Each finding has a code, and each code has a page here. A field gets one finding at most, and an error wins. [Who owns a field](../who-owns-a-field.md) explains the terms, and leads to a guide for each common problem.
 
 ${sections.map(([topic, codes]) => `## ${topic}\n\n| Code | Severity | Reported when |\n|---|---|---|\n${codes.map(formatIndexRow).join("\n")}`).join("\n\n")}
 
@@ -120,7 +120,7 @@ function sectionParts(name: string, options: readonly string[], lines: readonly 
     case "manifest":
       return ["## Example", manifestText(options), yaml(lines.map(markAsComment)), ...lines.flatMap(messageOf)];
     case "live":
-      return ["The live object, with who set each field:", yaml(lines)];
+      return lines.length === 0 ? [describeMissingObject(options)] : ["The live object, with who set each field:", yaml(lines)];
     case "random":
       return [`The chart generates \`${lines.join("")}\` with \`randAlphaNum\`.`];
     case "undeployed":
@@ -146,6 +146,15 @@ function sectionParts(name: string, options: readonly string[], lines: readonly 
     default:
       return [];
   }
+}
+
+/** Describes the cluster of an example that has no live object. */
+function describeMissingObject(options: readonly string[]): string {
+  if (options.includes("state=noSuchKind")) return "The cluster does not have this kind.";
+  if (options.includes("space=missing")) return "The cluster has neither the object nor its namespace.";
+  if (options.includes("space=terminating")) return "The object does not exist yet, and its namespace is being deleted.";
+  if (options.includes("state=absent")) return "The object does not exist in the cluster yet.";
+  throw new Error(`an example's live section is empty, and "${options.join(" ")}" does not say why`);
 }
 
 function manifestText(options: readonly string[]): string {

@@ -3,7 +3,7 @@ items:
 - apiVersion: apps/v1
   kind: Deployment
   metadata:
-    creationTimestamp: "2026-12-29T04:52:14Z"
+    creationTimestamp: "2026-12-29T04:58:25Z"
     generation: 3
     managedFields:
     - apiVersion: apps/v1
@@ -23,7 +23,7 @@ items:
                   f:name: {}
       manager: ci
       operation: Apply
-      time: "2026-12-29T04:52:14Z"
+      time: "2026-12-29T04:58:25Z"
     - apiVersion: apps/v1
       fieldsType: FieldsV1
       fieldsV1:
@@ -45,11 +45,11 @@ items:
                       f:memory: {}
       manager: kubectl-set
       operation: Update
-      time: "2026-12-29T04:52:15Z"
+      time: "2026-12-29T04:58:26Z"
     name: web
     namespace: shop
-    resourceVersion: "219"
-    uid: 96c7be0b-36df-4304-82ef-7d2721a27b6f
+    resourceVersion: "234"
+    uid: 063b9da4-774e-4d8c-bb7b-771aef888b11
   spec:
     progressDeadlineSeconds: 600
     replicas: 5

@@ -3,8 +3,8 @@ items:
 - apiVersion: apps/v1
   kind: Deployment
   metadata:
-    creationTimestamp: "2026-12-29T04:52:14Z"
-    generation: 4
+    creationTimestamp: "2026-12-29T04:58:25Z"
+    generation: 3
     managedFields:
     - apiVersion: apps/v1
       fieldsType: FieldsV1
@@ -26,7 +26,7 @@ items:
                       f:memory: {}
       manager: ci
       operation: Apply
-      time: "2026-12-29T04:52:29Z"
+      time: "2026-12-29T04:58:25Z"
     - apiVersion: apps/v1
       fieldsType: FieldsV1
       fieldsV1:
@@ -35,10 +35,24 @@ items:
       manager: kube-controller-manager
       operation: Update
       subresource: scale
+    - apiVersion: apps/v1
+      fieldsType: FieldsV1
+      fieldsV1:
+        f:spec:
+          f:template:
+            f:spec:
+              f:containers:
+                k:{"name":"web"}:
+                  f:resources:
+                    f:limits:
+                      f:memory: {}
+      manager: kubectl-set
+      operation: Update
+      time: "2026-12-29T04:58:26Z"
     name: web
     namespace: shop
-    resourceVersion: "223"
-    uid: 96c7be0b-36df-4304-82ef-7d2721a27b6f
+    resourceVersion: "237"
+    uid: 063b9da4-774e-4d8c-bb7b-771aef888b11
   spec:
     progressDeadlineSeconds: 600
     replicas: 5
@@ -62,7 +76,7 @@ items:
           name: web
           resources:
             limits:
-              memory: 256Mi
+              memory: 1Gi
           terminationMessagePath: /dev/termination-log
           terminationMessagePolicy: File
         dnsPolicy: ClusterFirst

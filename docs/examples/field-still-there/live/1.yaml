@@ -7,7 +7,7 @@ items:
     skipLogin: "yes"
   kind: ConfigMap
   metadata:
-    creationTimestamp: "2026-12-29T04:52:55Z"
+    creationTimestamp: "2026-12-29T04:58:40Z"
     managedFields:
     - apiVersion: v1
       fieldsType: FieldsV1
@@ -26,11 +26,11 @@ items:
           f:skipLogin: {}
       manager: jenkins
       operation: Apply
-      time: "2026-12-29T04:52:55Z"
+      time: "2026-12-29T04:58:40Z"
     name: flags
     namespace: shop
-    resourceVersion: "236"
-    uid: cee1fafc-2ac9-4553-bf9c-b693dc790ce8
+    resourceVersion: "241"
+    uid: 3ebbdc00-8232-43bd-bd4b-45163b270aa9
 kind: List
 metadata:
   resourceVersion: ""

@@ -4,10 +4,9 @@ items:
   data:
     mode: fast
     region: eu
-    skipLogin: "yes"
   kind: ConfigMap
   metadata:
-    creationTimestamp: "2026-12-29T04:52:55Z"
+    creationTimestamp: "2026-12-29T04:58:40Z"
     managedFields:
     - apiVersion: v1
       fieldsType: FieldsV1
@@ -15,13 +14,13 @@ items:
         f:data:
           f:mode: {}
           f:region: {}
-          f:skipLogin: {}
       manager: ci
       operation: Apply
+      time: "2026-12-29T04:58:50Z"
     name: flags
     namespace: shop
-    resourceVersion: "240"
-    uid: cee1fafc-2ac9-4553-bf9c-b693dc790ce8
+    resourceVersion: "245"
+    uid: 3ebbdc00-8232-43bd-bd4b-45163b270aa9
 kind: List
 metadata:
   resourceVersion: ""

@@ -6,7 +6,7 @@ items:
     annotations:
       kubectl.kubernetes.io/last-applied-configuration: |
         {"apiVersion":"apps/v1","kind":"Deployment","metadata":{"annotations":{},"name":"web","namespace":"shop"},"spec":{"selector":{"matchLabels":{"app":"web"}},"template":{"metadata":{"labels":{"app":"web"}},"spec":{"containers":[{"image":"registry.example.com/web:1.5","name":"web"}]}}}}
-    creationTimestamp: "2026-12-29T04:53:18Z"
+    creationTimestamp: "2026-12-29T04:58:53Z"
     generation: 2
     managedFields:
     - apiVersion: apps/v1
@@ -48,7 +48,7 @@ items:
               f:terminationGracePeriodSeconds: {}
       manager: kubectl-client-side-apply
       operation: Update
-      time: "2026-12-29T04:53:18Z"
+      time: "2026-12-29T04:58:53Z"
     - apiVersion: apps/v1
       fieldsType: FieldsV1
       fieldsV1:
@@ -60,11 +60,11 @@ items:
                   f:image: {}
       manager: kubectl-set
       operation: Update
-      time: "2026-12-29T04:53:18Z"
+      time: "2026-12-29T04:58:53Z"
     name: web
     namespace: shop
-    resourceVersion: "245"
-    uid: 20604fe9-e4ca-4799-88c9-cf1d8cf45016
+    resourceVersion: "249"
+    uid: b80eda19-ebb5-402a-909a-69fc5295ae3b
   spec:
     progressDeadlineSeconds: 600
     replicas: 1

@@ -6,7 +6,7 @@ items:
     annotations:
       meta.helm.sh/release-name: web
       meta.helm.sh/release-namespace: shop
-    creationTimestamp: "2026-12-29T04:53:36Z"
+    creationTimestamp: "2026-12-29T04:59:06Z"
     generation: 1
     labels:
       app.kubernetes.io/managed-by: Helm
@@ -43,11 +43,11 @@ items:
                   f:name: {}
       manager: helm
       operation: Apply
-      time: "2026-12-29T04:53:36Z"
+      time: "2026-12-29T04:59:06Z"
     name: web
     namespace: shop
-    resourceVersion: "253"
-    uid: 327ad3c9-3f61-4d98-8707-8b49163ca214
+    resourceVersion: "255"
+    uid: 49f16568-5c53-4fd9-a7e8-5d015e0965ae
   spec:
     progressDeadlineSeconds: 600
     replicas: 1

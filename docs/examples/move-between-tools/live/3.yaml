@@ -3,23 +3,12 @@ items:
 - apiVersion: apps/v1
   kind: Deployment
   metadata:
-    annotations:
-      meta.helm.sh/release-name: web
-      meta.helm.sh/release-namespace: shop
-    creationTimestamp: "2026-12-29T04:53:36Z"
-    generation: 1
-    labels:
-      app.kubernetes.io/managed-by: Helm
+    creationTimestamp: "2026-12-29T04:59:06Z"
+    generation: 2
     managedFields:
     - apiVersion: apps/v1
       fieldsType: FieldsV1
       fieldsV1:
-        f:metadata:
-          f:annotations:
-            f:meta.helm.sh/release-name: {}
-            f:meta.helm.sh/release-namespace: {}
-          f:labels:
-            f:app.kubernetes.io/managed-by: {}
         f:spec:
           f:selector: {}
           f:template:
@@ -31,10 +20,6 @@ items:
                 k:{"name":"web"}:
                   .: {}
                   f:env:
-                    k:{"name":"DEBUG"}:
-                      .: {}
-                      f:name: {}
-                      f:value: {}
                     k:{"name":"REGION"}:
                       .: {}
                       f:name: {}
@@ -43,11 +28,11 @@ items:
                   f:name: {}
       manager: ci
       operation: Apply
-      time: "2026-12-29T04:53:36Z"
+      time: "2026-12-29T04:59:15Z"
     name: web
     namespace: shop
-    resourceVersion: "258"
-    uid: 327ad3c9-3f61-4d98-8707-8b49163ca214
+    resourceVersion: "261"
+    uid: 49f16568-5c53-4fd9-a7e8-5d015e0965ae
   spec:
     progressDeadlineSeconds: 600
     replicas: 1
@@ -69,9 +54,7 @@ items:
         - env:
           - name: REGION
             value: eu
-          - name: DEBUG
-            value: "1"
-          image: registry.example.com/web:1.4
+          image: registry.example.com/web:1.5
           imagePullPolicy: IfNotPresent
           name: web
           resources: {}

@@ -6,7 +6,7 @@ items:
     annotations:
       kubectl.kubernetes.io/last-applied-configuration: |
         {"apiVersion":"apps/v1","kind":"Deployment","metadata":{"annotations":{},"name":"web","namespace":"shop"},"spec":{"replicas":5,"selector":{"matchLabels":{"app":"web"}},"template":{"metadata":{"labels":{"app":"web"}},"spec":{"containers":[{"image":"registry.example.com/web:1.4","name":"web"}]}}}}
-    creationTimestamp: "2026-12-29T04:54:02Z"
+    creationTimestamp: "2026-12-29T04:59:22Z"
     generation: 1
     managedFields:
     - apiVersion: apps/v1
@@ -49,11 +49,11 @@ items:
               f:terminationGracePeriodSeconds: {}
       manager: kubectl-client-side-apply
       operation: Update
-      time: "2026-12-29T04:54:02Z"
+      time: "2026-12-29T04:59:22Z"
     name: web
     namespace: shop
     resourceVersion: "265"
-    uid: d1182c7a-f0ca-4d02-b7ad-129c27a86b08
+    uid: 1e9dfe14-1621-4e08-90d7-0d7112ebe4e1
   spec:
     progressDeadlineSeconds: 600
     replicas: 5

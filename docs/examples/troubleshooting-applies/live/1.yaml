@@ -3,7 +3,7 @@ items:
 - apiVersion: apps/v1
   kind: Deployment
   metadata:
-    creationTimestamp: "2026-12-29T04:54:11Z"
+    creationTimestamp: "2026-12-29T04:59:33Z"
     generation: 2
     managedFields:
     - apiVersion: apps/v1
@@ -23,7 +23,7 @@ items:
                   f:name: {}
       manager: ci
       operation: Apply
-      time: "2026-12-29T04:54:11Z"
+      time: "2026-12-29T04:59:33Z"
     - apiVersion: apps/v1
       fieldsType: FieldsV1
       fieldsV1:
@@ -34,8 +34,8 @@ items:
       subresource: scale
     name: web
     namespace: shop
-    resourceVersion: "273"
-    uid: 2b455838-dacd-478a-bb9b-d21a686c075e
+    resourceVersion: "274"
+    uid: 2940ed06-0b62-4c40-9c4a-8b747f36001a
   spec:
     progressDeadlineSeconds: 600
     replicas: 5

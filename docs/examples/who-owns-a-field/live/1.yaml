@@ -3,7 +3,7 @@ items:
 - apiVersion: apps/v1
   kind: Deployment
   metadata:
-    creationTimestamp: "2026-12-29T04:54:17Z"
+    creationTimestamp: "2026-12-29T04:59:44Z"
     generation: 1
     labels:
       team: checkout
@@ -30,11 +30,11 @@ items:
               f:tolerations: {}
       manager: ci
       operation: Apply
-      time: "2026-12-29T04:54:17Z"
+      time: "2026-12-29T04:59:44Z"
     name: web
     namespace: shop
-    resourceVersion: "276"
-    uid: d642390c-309f-4e70-b6f0-4805d0c6cf7d
+    resourceVersion: "278"
+    uid: f2d53b07-f598-4ef7-92ae-853d52ed4454
   spec:
     progressDeadlineSeconds: 600
     replicas: 3

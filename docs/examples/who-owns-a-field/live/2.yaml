@@ -3,7 +3,7 @@ items:
 - apiVersion: apps/v1
   kind: Deployment
   metadata:
-    creationTimestamp: "2026-12-29T04:54:17Z"
+    creationTimestamp: "2026-12-29T04:59:44Z"
     generation: 2
     labels:
       team: checkout
@@ -29,7 +29,7 @@ items:
               f:tolerations: {}
       manager: ci
       operation: Apply
-      time: "2026-12-29T04:54:17Z"
+      time: "2026-12-29T04:59:44Z"
     - apiVersion: apps/v1
       fieldsType: FieldsV1
       fieldsV1:
@@ -40,8 +40,8 @@ items:
       subresource: scale
     name: web
     namespace: shop
-    resourceVersion: "278"
-    uid: d642390c-309f-4e70-b6f0-4805d0c6cf7d
+    resourceVersion: "279"
+    uid: f2d53b07-f598-4ef7-92ae-853d52ed4454
   spec:
     progressDeadlineSeconds: 600
     replicas: 5

@@ -3,19 +3,11 @@ items:
 - apiVersion: apps/v1
   kind: Deployment
   metadata:
-    creationTimestamp: "2026-12-29T04:54:17Z"
+    creationTimestamp: "2026-12-29T04:59:44Z"
     generation: 3
     labels:
       team: checkout
     managedFields:
-    - apiVersion: apps/v1
-      fieldsType: FieldsV1
-      fieldsV1:
-        f:metadata:
-          f:labels:
-            f:team: {}
-      manager: platform
-      operation: Apply
     - apiVersion: apps/v1
       fieldsType: FieldsV1
       fieldsV1:
@@ -38,11 +30,11 @@ items:
               f:tolerations: {}
       manager: ci
       operation: Apply
-      time: "2026-12-29T04:54:32Z"
+      time: "2026-12-29T04:59:55Z"
     name: web
     namespace: shop
-    resourceVersion: "283"
-    uid: d642390c-309f-4e70-b6f0-4805d0c6cf7d
+    resourceVersion: "282"
+    uid: f2d53b07-f598-4ef7-92ae-853d52ed4454
   spec:
     progressDeadlineSeconds: 600
     replicas: 3

@@ -3,8 +3,8 @@ items:
 - apiVersion: apps/v1
   kind: Deployment
   metadata:
-    creationTimestamp: "2026-12-29T04:54:17Z"
-    generation: 4
+    creationTimestamp: "2026-12-29T04:59:44Z"
+    generation: 3
     labels:
       team: checkout
     managedFields:
@@ -35,23 +35,14 @@ items:
                   .: {}
                   f:image: {}
                   f:name: {}
+              f:tolerations: {}
       manager: ci
       operation: Apply
-      time: "2026-12-29T04:54:32Z"
-    - apiVersion: apps/v1
-      fieldsType: FieldsV1
-      fieldsV1:
-        f:spec:
-          f:template:
-            f:spec:
-              f:tolerations: {}
-      manager: pool-operator
-      operation: Update
-      time: "2026-12-29T04:54:35Z"
+      time: "2026-12-29T04:59:55Z"
     name: web
     namespace: shop
-    resourceVersion: "284"
-    uid: d642390c-309f-4e70-b6f0-4805d0c6cf7d
+    resourceVersion: "283"
+    uid: f2d53b07-f598-4ef7-92ae-853d52ed4454
   spec:
     progressDeadlineSeconds: 600
     replicas: 3
@@ -83,8 +74,6 @@ items:
         terminationGracePeriodSeconds: 30
         tolerations:
         - key: spot
-          operator: Exists
-        - key: dedicated
           operator: Exists
   status: {}
 kind: List

@@ -3,7 +3,7 @@ items:
 - apiVersion: apps/v1
   kind: Deployment
   metadata:
-    creationTimestamp: "2026-12-29T04:54:17Z"
+    creationTimestamp: "2026-12-29T04:59:44Z"
     generation: 4
     labels:
       team: checkout
@@ -35,10 +35,9 @@ items:
                   .: {}
                   f:image: {}
                   f:name: {}
-              f:tolerations: {}
       manager: ci
       operation: Apply
-      time: "2026-12-29T04:54:32Z"
+      time: "2026-12-29T04:59:55Z"
     - apiVersion: apps/v1
       fieldsType: FieldsV1
       fieldsV1:
@@ -48,11 +47,11 @@ items:
               f:tolerations: {}
       manager: pool-operator
       operation: Update
-      time: "2026-12-29T04:54:35Z"
+      time: "2026-12-29T05:00:02Z"
     name: web
     namespace: shop
-    resourceVersion: "287"
-    uid: d642390c-309f-4e70-b6f0-4805d0c6cf7d
+    resourceVersion: "286"
+    uid: f2d53b07-f598-4ef7-92ae-853d52ed4454
   spec:
     progressDeadlineSeconds: 600
     replicas: 3

@@ -3,8 +3,8 @@ items:
 - apiVersion: apps/v1
   kind: Deployment
   metadata:
-    creationTimestamp: "2026-12-29T04:54:17Z"
-    generation: 5
+    creationTimestamp: "2026-12-29T04:59:44Z"
+    generation: 4
     labels:
       team: checkout
     managedFields:
@@ -19,7 +19,11 @@ items:
     - apiVersion: apps/v1
       fieldsType: FieldsV1
       fieldsV1:
+        f:metadata:
+          f:labels:
+            f:team: {}
         f:spec:
+          f:replicas: {}
           f:selector: {}
           f:template:
             f:metadata:
@@ -34,7 +38,7 @@ items:
               f:tolerations: {}
       manager: ci
       operation: Apply
-      time: "2026-12-29T04:54:48Z"
+      time: "2026-12-29T04:59:55Z"
     - apiVersion: apps/v1
       fieldsType: FieldsV1
       fieldsV1:
@@ -44,14 +48,14 @@ items:
               f:tolerations: {}
       manager: pool-operator
       operation: Update
-      time: "2026-12-29T04:54:35Z"
+      time: "2026-12-29T05:00:02Z"
     name: web
     namespace: shop
-    resourceVersion: "288"
-    uid: d642390c-309f-4e70-b6f0-4805d0c6cf7d
+    resourceVersion: "287"
+    uid: f2d53b07-f598-4ef7-92ae-853d52ed4454
   spec:
     progressDeadlineSeconds: 600
-    replicas: 1
+    replicas: 3
     revisionHistoryLimit: 10
     selector:
       matchLabels:

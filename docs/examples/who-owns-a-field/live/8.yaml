@@ -3,9 +3,19 @@ items:
 - apiVersion: apps/v1
   kind: Deployment
   metadata:
-    creationTimestamp: "2026-12-29T04:53:36Z"
-    generation: 2
+    creationTimestamp: "2026-12-29T04:59:44Z"
+    generation: 5
+    labels:
+      team: checkout
     managedFields:
+    - apiVersion: apps/v1
+      fieldsType: FieldsV1
+      fieldsV1:
+        f:metadata:
+          f:labels:
+            f:team: {}
+      manager: platform
+      operation: Apply
     - apiVersion: apps/v1
       fieldsType: FieldsV1
       fieldsV1:
@@ -19,20 +29,26 @@ items:
               f:containers:
                 k:{"name":"web"}:
                   .: {}
-                  f:env:
-                    k:{"name":"REGION"}:
-                      .: {}
-                      f:name: {}
-                      f:value: {}
                   f:image: {}
                   f:name: {}
+              f:tolerations: {}
       manager: ci
       operation: Apply
-      time: "2026-12-29T04:53:50Z"
+      time: "2026-12-29T05:00:09Z"
+    - apiVersion: apps/v1
+      fieldsType: FieldsV1
+      fieldsV1:
+        f:spec:
+          f:template:
+            f:spec:
+              f:tolerations: {}
+      manager: pool-operator
+      operation: Update
+      time: "2026-12-29T05:00:02Z"
     name: web
     namespace: shop
-    resourceVersion: "259"
-    uid: 327ad3c9-3f61-4d98-8707-8b49163ca214
+    resourceVersion: "288"
+    uid: f2d53b07-f598-4ef7-92ae-853d52ed4454
   spec:
     progressDeadlineSeconds: 600
     replicas: 1
@@ -51,10 +67,7 @@ items:
           app: web
       spec:
         containers:
-        - env:
-          - name: REGION
-            value: eu
-          image: registry.example.com/web:1.5
+        - image: registry.example.com/web:1.4
           imagePullPolicy: IfNotPresent
           name: web
           resources: {}
@@ -65,6 +78,11 @@ items:
         schedulerName: default-scheduler
         securityContext: {}
         terminationGracePeriodSeconds: 30
+        tolerations:
+        - key: spot
+          operator: Exists
+        - key: dedicated
+          operator: Exists
   status: {}
 kind: List
 metadata:
