@@ -6,7 +6,7 @@ import { commands } from "../../server/cli/commands/index.ts";
 import { docsFolder } from "./guide.ts";
 
 interface Contributions {
-  readonly commands: readonly { readonly title: string }[];
+  readonly commands: readonly { readonly command: string }[];
   readonly configuration: ConfigurationSection | readonly ConfigurationSection[];
 }
 
@@ -34,10 +34,10 @@ test("the reference pages explain every flag, including those that the help leav
   expect([...new Set(flags)].filter((flag) => !documented.has(flag))).toEqual([]);
 });
 
-test("some page names every command of the editor", () => {
-  const manual = readProse(globSync("*.md", { cwd: docsFolder })).toLowerCase();
-  const isNamedInBold = (title: string): boolean => manual.includes(`**${title}**`) || manual.includes(`**field ownership: ${title}**`);
-  expect(contributions.commands.map(({ title }) => title).filter((title) => !isNamedInBold(title.toLowerCase()))).toEqual([]);
+test("the editor's page of commands lists every command", () => {
+  const page = readPage("editor-commands.md");
+  const ids = contributions.commands.map(({ command }) => command.replace(/^fieldOwnership\./, ""));
+  expect(ids.filter((id) => !page.includes(`\`${id}\``))).toEqual([]);
 });
 
 test("the settings' page has every setting", () => {

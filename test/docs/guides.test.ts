@@ -34,7 +34,7 @@ test.each(listGuides())("%s shows the real output", async (guide) => {
 async function replayCommand(command: string, cwd: string, liveFile: string): Promise<string> {
   const [, line = "", inputFile, pattern] = /^kubectl ownership (.*?)(?: < (\S+))?(?: \| grep (?:-E )?(.*))?$/.exec(command) ?? [];
   const savedText = line.includes("--base") ? "" : readFileSync(liveFile, "utf8");
-  const now = Math.max(0, ...(savedText.match(/(?<=time: ")[^"]+/g) ?? []).map(Date.parse));
+  const now = Math.max(0, ...(savedText.match(/(?<=time: "?)\d[^"\n]+/g) ?? []).map(Date.parse));
   let output = "";
   const print = (text: string): void => {
     output += text;
@@ -71,5 +71,14 @@ function createSavedCluster(savedText: string, now: number): Cluster {
     now,
   );
   played.describeAs({ context: "prod" });
-  return { ...played.cluster, findKindByName: async (_target, name) => listBundledKinds().find(({ kind }) => kind.toLowerCase() === name) };
+  return {
+    ...played.cluster,
+    findKindByName: async (_target, name) => listBundledKinds().find(({ kind }) => kind.toLowerCase() === name),
+    listReleaseRevisions: async (_target, { name }) =>
+      objects.flatMap((object) => {
+        const getLabel = (key: string): string | undefined => stringAt(object, "metadata", "labels", key);
+        const isRevision = getLabel("owner") === "helm" && getLabel("name") === name;
+        return isRevision ? { number: Number(getLabel("version")), status: getLabel("status") ?? "" } : [];
+      }),
+  };
 }

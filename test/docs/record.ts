@@ -8,12 +8,13 @@ import { execFileSync, spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
 import { mkdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import path from "node:path";
+import { stringify } from "yaml";
 import { buildDeployers } from "../cluster/repositories/programs.ts";
 import { startServer } from "../cluster/server.ts";
 import { copyExample, docsFolder, getLiveFolder, getPageFile, listGuides, playGuide, type Step } from "./guide.ts";
 
 const root = path.dirname(docsFolder);
-const exampleKinds = "deployments,configmaps";
+const listPaths = ["/apis/apps/v1/namespaces/shop/deployments", "/api/v1/namespaces/shop/configmaps", "/api/v1/namespaces/shop/secrets"];
 
 execFileSync(process.execPath, ["esbuild.mjs"], { cwd: root });
 const server = await startServer();
@@ -40,7 +41,7 @@ async function recordGuide(guide: string): Promise<void> {
   const cwd = path.join(server.folder, guide);
   copyExample(guide, cwd);
   rmSync(getLiveFolder(guide), { recursive: true, force: true });
-  runOrThrow(`kubectl delete ${exampleKinds},secrets --all && sh -e setup.sh`, cwd);
+  runOrThrow("kubectl delete deployments,configmaps,secrets --all && sh -e setup.sh", cwd);
   writeFileSync(getPageFile(guide), await playGuide(guide, cwd, (step) => recordStep(step, cwd)));
 }
 
@@ -48,12 +49,23 @@ async function recordStep({ command, liveFile }: Step, cwd: string): Promise<str
   if (command.includes("--watch")) return recordWatch(command, cwd);
   if (liveFile !== undefined && !command.includes("--base")) {
     mkdirSync(path.dirname(liveFile), { recursive: true });
-    writeFileSync(liveFile, runOrThrow(`kubectl get ${exampleKinds} -o yaml --show-managed-fields`, cwd));
+    writeFileSync(liveFile, await printLiveObjects());
   }
   // A file keeps stdout and stderr in the order in which a terminal shows them.
   const outputFile = path.join(server.folder, "output");
   spawnSync("sh", ["-c", `{ ${command}\n} > "${outputFile}" 2>&1`], { cwd, env });
   return readFileSync(outputFile, "utf8");
+}
+
+/** Keeps the server's order of keys, which `blame` shows and kubectl would sort. Of Helm's Secrets only the metadata is saved. */
+async function printLiveObjects(): Promise<string> {
+  const items: object[] = [];
+  for (const listPath of listPaths) {
+    const list = JSON.parse((await server.request({ path: listPath })).text);
+    const type = { apiVersion: list.apiVersion, kind: list.kind.replace(/List$/, "") };
+    for (const item of list.items) items.push(type.kind === "Secret" ? { ...type, metadata: item.metadata } : { ...type, ...item });
+  }
+  return stringify({ apiVersion: "v1", kind: "List", items }, { version: "1.1", lineWidth: 0 });
 }
 
 /** Runs the example's meanwhile.sh once the watch has started, and then presses Ctrl+C. */
@@ -70,6 +82,6 @@ async function recordWatch(command: string, cwd: string): Promise<string> {
   return output;
 }
 
-function runOrThrow(command: string, cwd: string): string {
-  return execFileSync("sh", ["-c", command], { cwd, env, encoding: "utf8" });
+function runOrThrow(command: string, cwd: string): void {
+  execFileSync("sh", ["-c", command], { cwd, env });
 }

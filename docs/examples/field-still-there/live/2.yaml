@@ -1,26 +1,24 @@
 apiVersion: v1
-items:
-- apiVersion: v1
-  data:
-    mode: fast
-    region: eu
-  kind: ConfigMap
-  metadata:
-    creationTimestamp: "2026-12-29T04:58:40Z"
-    managedFields:
-    - apiVersion: v1
-      fieldsType: FieldsV1
-      fieldsV1:
-        f:data:
-          f:mode: {}
-          f:region: {}
-      manager: ci
-      operation: Apply
-      time: "2026-12-29T04:58:50Z"
-    name: flags
-    namespace: shop
-    resourceVersion: "245"
-    uid: 3ebbdc00-8232-43bd-bd4b-45163b270aa9
 kind: List
-metadata:
-  resourceVersion: ""
+items:
+  - apiVersion: v1
+    kind: ConfigMap
+    metadata:
+      name: flags
+      namespace: shop
+      uid: 53b22966-4905-4bc8-831b-5f4ca2117c71
+      resourceVersion: "244"
+      creationTimestamp: "2026-12-29T05:04:18Z"
+      managedFields:
+        - manager: ci
+          operation: Apply
+          apiVersion: v1
+          time: "2026-12-29T05:04:27Z"
+          fieldsType: FieldsV1
+          fieldsV1:
+            f:data:
+              f:mode: {}
+              f:region: {}
+    data:
+      mode: fast
+      region: eu

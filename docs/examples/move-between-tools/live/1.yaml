@@ -1,88 +1,119 @@
 apiVersion: v1
+kind: List
 items:
-- apiVersion: apps/v1
-  kind: Deployment
-  metadata:
-    annotations:
-      meta.helm.sh/release-name: web
-      meta.helm.sh/release-namespace: shop
-    creationTimestamp: "2026-12-29T04:59:06Z"
-    generation: 1
-    labels:
-      app.kubernetes.io/managed-by: Helm
-    managedFields:
-    - apiVersion: apps/v1
-      fieldsType: FieldsV1
-      fieldsV1:
-        f:metadata:
-          f:annotations:
-            f:meta.helm.sh/release-name: {}
-            f:meta.helm.sh/release-namespace: {}
-          f:labels:
-            f:app.kubernetes.io/managed-by: {}
-        f:spec:
-          f:selector: {}
-          f:template:
+  - apiVersion: apps/v1
+    kind: Deployment
+    metadata:
+      name: web
+      namespace: shop
+      uid: cbb4d1b5-ac87-427f-a4c7-f34ace152367
+      resourceVersion: "253"
+      generation: 1
+      creationTimestamp: "2026-12-29T05:04:40Z"
+      labels:
+        app.kubernetes.io/managed-by: Helm
+      annotations:
+        meta.helm.sh/release-name: web
+        meta.helm.sh/release-namespace: shop
+      managedFields:
+        - manager: helm
+          operation: Apply
+          apiVersion: apps/v1
+          time: "2026-12-29T05:04:40Z"
+          fieldsType: FieldsV1
+          fieldsV1:
+            f:metadata:
+              f:annotations:
+                f:meta.helm.sh/release-name: {}
+                f:meta.helm.sh/release-namespace: {}
+              f:labels:
+                f:app.kubernetes.io/managed-by: {}
+            f:spec:
+              f:selector: {}
+              f:template:
+                f:metadata:
+                  f:labels:
+                    f:app: {}
+                f:spec:
+                  f:containers:
+                    k:{"name":"web"}:
+                      ".": {}
+                      f:env:
+                        k:{"name":"DEBUG"}:
+                          ".": {}
+                          f:name: {}
+                          f:value: {}
+                        k:{"name":"REGION"}:
+                          ".": {}
+                          f:name: {}
+                          f:value: {}
+                      f:image: {}
+                      f:name: {}
+    spec:
+      replicas: 1
+      selector:
+        matchLabels:
+          app: web
+      template:
+        metadata:
+          labels:
+            app: web
+        spec:
+          containers:
+            - name: web
+              image: registry.example.com/web:1.4
+              env:
+                - name: REGION
+                  value: eu
+                - name: DEBUG
+                  value: "1"
+              resources: {}
+              terminationMessagePath: /dev/termination-log
+              terminationMessagePolicy: File
+              imagePullPolicy: IfNotPresent
+          restartPolicy: Always
+          terminationGracePeriodSeconds: 30
+          dnsPolicy: ClusterFirst
+          securityContext: {}
+          schedulerName: default-scheduler
+      strategy:
+        type: RollingUpdate
+        rollingUpdate:
+          maxUnavailable: 25%
+          maxSurge: 25%
+      revisionHistoryLimit: 10
+      progressDeadlineSeconds: 600
+    status: {}
+  - apiVersion: v1
+    kind: Secret
+    metadata:
+      name: sh.helm.release.v1.web.v1
+      namespace: shop
+      uid: ed337c38-94fd-4110-86d5-7fd6472e6b40
+      resourceVersion: "254"
+      creationTimestamp: "2026-12-29T05:04:40Z"
+      labels:
+        modifiedAt: "1798520680"
+        name: web
+        owner: helm
+        status: deployed
+        version: "1"
+      managedFields:
+        - manager: Helm
+          operation: Update
+          apiVersion: v1
+          time: "2026-12-29T05:04:40Z"
+          fieldsType: FieldsV1
+          fieldsV1:
+            f:data:
+              ".": {}
+              f:release: {}
             f:metadata:
               f:labels:
-                f:app: {}
-            f:spec:
-              f:containers:
-                k:{"name":"web"}:
-                  .: {}
-                  f:env:
-                    k:{"name":"DEBUG"}:
-                      .: {}
-                      f:name: {}
-                      f:value: {}
-                    k:{"name":"REGION"}:
-                      .: {}
-                      f:name: {}
-                      f:value: {}
-                  f:image: {}
-                  f:name: {}
-      manager: helm
-      operation: Apply
-      time: "2026-12-29T04:59:06Z"
-    name: web
-    namespace: shop
-    resourceVersion: "255"
-    uid: 49f16568-5c53-4fd9-a7e8-5d015e0965ae
-  spec:
-    progressDeadlineSeconds: 600
-    replicas: 1
-    revisionHistoryLimit: 10
-    selector:
-      matchLabels:
-        app: web
-    strategy:
-      rollingUpdate:
-        maxSurge: 25%
-        maxUnavailable: 25%
-      type: RollingUpdate
-    template:
-      metadata:
-        labels:
-          app: web
-      spec:
-        containers:
-        - env:
-          - name: REGION
-            value: eu
-          - name: DEBUG
-            value: "1"
-          image: registry.example.com/web:1.4
-          imagePullPolicy: IfNotPresent
-          name: web
-          resources: {}
-          terminationMessagePath: /dev/termination-log
-          terminationMessagePolicy: File
-        dnsPolicy: ClusterFirst
-        restartPolicy: Always
-        schedulerName: default-scheduler
-        securityContext: {}
-        terminationGracePeriodSeconds: 30
-  status: {}
-kind: List
-metadata:
-  resourceVersion: ""
+                ".": {}
+                f:modifiedAt: {}
+                f:name: {}
+                f:owner: {}
+                f:status: {}
+                f:version: {}
+            f:type: {}

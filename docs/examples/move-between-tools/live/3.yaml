@@ -1,71 +1,69 @@
 apiVersion: v1
-items:
-- apiVersion: apps/v1
-  kind: Deployment
-  metadata:
-    creationTimestamp: "2026-12-29T04:59:06Z"
-    generation: 2
-    managedFields:
-    - apiVersion: apps/v1
-      fieldsType: FieldsV1
-      fieldsV1:
-        f:spec:
-          f:selector: {}
-          f:template:
-            f:metadata:
-              f:labels:
-                f:app: {}
-            f:spec:
-              f:containers:
-                k:{"name":"web"}:
-                  .: {}
-                  f:env:
-                    k:{"name":"REGION"}:
-                      .: {}
-                      f:name: {}
-                      f:value: {}
-                  f:image: {}
-                  f:name: {}
-      manager: ci
-      operation: Apply
-      time: "2026-12-29T04:59:15Z"
-    name: web
-    namespace: shop
-    resourceVersion: "261"
-    uid: 49f16568-5c53-4fd9-a7e8-5d015e0965ae
-  spec:
-    progressDeadlineSeconds: 600
-    replicas: 1
-    revisionHistoryLimit: 10
-    selector:
-      matchLabels:
-        app: web
-    strategy:
-      rollingUpdate:
-        maxSurge: 25%
-        maxUnavailable: 25%
-      type: RollingUpdate
-    template:
-      metadata:
-        labels:
-          app: web
-      spec:
-        containers:
-        - env:
-          - name: REGION
-            value: eu
-          image: registry.example.com/web:1.5
-          imagePullPolicy: IfNotPresent
-          name: web
-          resources: {}
-          terminationMessagePath: /dev/termination-log
-          terminationMessagePolicy: File
-        dnsPolicy: ClusterFirst
-        restartPolicy: Always
-        schedulerName: default-scheduler
-        securityContext: {}
-        terminationGracePeriodSeconds: 30
-  status: {}
 kind: List
-metadata:
-  resourceVersion: ""
+items:
+  - apiVersion: apps/v1
+    kind: Deployment
+    metadata:
+      name: web
+      namespace: shop
+      uid: cbb4d1b5-ac87-427f-a4c7-f34ace152367
+      resourceVersion: "259"
+      generation: 2
+      creationTimestamp: "2026-12-29T05:04:40Z"
+      managedFields:
+        - manager: ci
+          operation: Apply
+          apiVersion: apps/v1
+          time: "2026-12-29T05:04:50Z"
+          fieldsType: FieldsV1
+          fieldsV1:
+            f:spec:
+              f:selector: {}
+              f:template:
+                f:metadata:
+                  f:labels:
+                    f:app: {}
+                f:spec:
+                  f:containers:
+                    k:{"name":"web"}:
+                      ".": {}
+                      f:env:
+                        k:{"name":"REGION"}:
+                          ".": {}
+                          f:name: {}
+                          f:value: {}
+                      f:image: {}
+                      f:name: {}
+    spec:
+      replicas: 1
+      selector:
+        matchLabels:
+          app: web
+      template:
+        metadata:
+          labels:
+            app: web
+        spec:
+          containers:
+            - name: web
+              image: registry.example.com/web:1.5
+              env:
+                - name: REGION
+                  value: eu
+              resources: {}
+              terminationMessagePath: /dev/termination-log
+              terminationMessagePolicy: File
+              imagePullPolicy: IfNotPresent
+          restartPolicy: Always
+          terminationGracePeriodSeconds: 30
+          dnsPolicy: ClusterFirst
+          securityContext: {}
+          schedulerName: default-scheduler
+      strategy:
+        type: RollingUpdate
+        rollingUpdate:
+          maxUnavailable: 25%
+          maxSurge: 25%
+      revisionHistoryLimit: 10
+      progressDeadlineSeconds: 600
+    status: {}

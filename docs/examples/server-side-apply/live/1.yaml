@@ -1,89 +1,87 @@
 apiVersion: v1
-items:
-- apiVersion: apps/v1
-  kind: Deployment
-  metadata:
-    annotations:
-      kubectl.kubernetes.io/last-applied-configuration: |
-        {"apiVersion":"apps/v1","kind":"Deployment","metadata":{"annotations":{},"name":"web","namespace":"shop"},"spec":{"replicas":5,"selector":{"matchLabels":{"app":"web"}},"template":{"metadata":{"labels":{"app":"web"}},"spec":{"containers":[{"image":"registry.example.com/web:1.4","name":"web"}]}}}}
-    creationTimestamp: "2026-12-29T04:59:22Z"
-    generation: 1
-    managedFields:
-    - apiVersion: apps/v1
-      fieldsType: FieldsV1
-      fieldsV1:
-        f:metadata:
-          f:annotations:
-            .: {}
-            f:kubectl.kubernetes.io/last-applied-configuration: {}
-        f:spec:
-          f:progressDeadlineSeconds: {}
-          f:replicas: {}
-          f:revisionHistoryLimit: {}
-          f:selector: {}
-          f:strategy:
-            f:rollingUpdate:
-              .: {}
-              f:maxSurge: {}
-              f:maxUnavailable: {}
-            f:type: {}
-          f:template:
-            f:metadata:
-              f:labels:
-                .: {}
-                f:app: {}
-            f:spec:
-              f:containers:
-                k:{"name":"web"}:
-                  .: {}
-                  f:image: {}
-                  f:imagePullPolicy: {}
-                  f:name: {}
-                  f:resources: {}
-                  f:terminationMessagePath: {}
-                  f:terminationMessagePolicy: {}
-              f:dnsPolicy: {}
-              f:restartPolicy: {}
-              f:schedulerName: {}
-              f:securityContext: {}
-              f:terminationGracePeriodSeconds: {}
-      manager: kubectl-client-side-apply
-      operation: Update
-      time: "2026-12-29T04:59:22Z"
-    name: web
-    namespace: shop
-    resourceVersion: "265"
-    uid: 1e9dfe14-1621-4e08-90d7-0d7112ebe4e1
-  spec:
-    progressDeadlineSeconds: 600
-    replicas: 5
-    revisionHistoryLimit: 10
-    selector:
-      matchLabels:
-        app: web
-    strategy:
-      rollingUpdate:
-        maxSurge: 25%
-        maxUnavailable: 25%
-      type: RollingUpdate
-    template:
-      metadata:
-        labels:
-          app: web
-      spec:
-        containers:
-        - image: registry.example.com/web:1.4
-          imagePullPolicy: IfNotPresent
-          name: web
-          resources: {}
-          terminationMessagePath: /dev/termination-log
-          terminationMessagePolicy: File
-        dnsPolicy: ClusterFirst
-        restartPolicy: Always
-        schedulerName: default-scheduler
-        securityContext: {}
-        terminationGracePeriodSeconds: 30
-  status: {}
 kind: List
-metadata:
-  resourceVersion: ""
+items:
+  - apiVersion: apps/v1
+    kind: Deployment
+    metadata:
+      name: web
+      namespace: shop
+      uid: aac4dbc6-e53a-485d-86e7-4ee20852d002
+      resourceVersion: "264"
+      generation: 1
+      creationTimestamp: "2026-12-29T05:05:06Z"
+      annotations:
+        kubectl.kubernetes.io/last-applied-configuration: |
+          {"apiVersion":"apps/v1","kind":"Deployment","metadata":{"annotations":{},"name":"web","namespace":"shop"},"spec":{"replicas":5,"selector":{"matchLabels":{"app":"web"}},"template":{"metadata":{"labels":{"app":"web"}},"spec":{"containers":[{"image":"registry.example.com/web:1.4","name":"web"}]}}}}
+      managedFields:
+        - manager: kubectl-client-side-apply
+          operation: Update
+          apiVersion: apps/v1
+          time: "2026-12-29T05:05:06Z"
+          fieldsType: FieldsV1
+          fieldsV1:
+            f:metadata:
+              f:annotations:
+                ".": {}
+                f:kubectl.kubernetes.io/last-applied-configuration: {}
+            f:spec:
+              f:progressDeadlineSeconds: {}
+              f:replicas: {}
+              f:revisionHistoryLimit: {}
+              f:selector: {}
+              f:strategy:
+                f:rollingUpdate:
+                  ".": {}
+                  f:maxSurge: {}
+                  f:maxUnavailable: {}
+                f:type: {}
+              f:template:
+                f:metadata:
+                  f:labels:
+                    ".": {}
+                    f:app: {}
+                f:spec:
+                  f:containers:
+                    k:{"name":"web"}:
+                      ".": {}
+                      f:image: {}
+                      f:imagePullPolicy: {}
+                      f:name: {}
+                      f:resources: {}
+                      f:terminationMessagePath: {}
+                      f:terminationMessagePolicy: {}
+                  f:dnsPolicy: {}
+                  f:restartPolicy: {}
+                  f:schedulerName: {}
+                  f:securityContext: {}
+                  f:terminationGracePeriodSeconds: {}
+    spec:
+      replicas: 5
+      selector:
+        matchLabels:
+          app: web
+      template:
+        metadata:
+          labels:
+            app: web
+        spec:
+          containers:
+            - name: web
+              image: registry.example.com/web:1.4
+              resources: {}
+              terminationMessagePath: /dev/termination-log
+              terminationMessagePolicy: File
+              imagePullPolicy: IfNotPresent
+          restartPolicy: Always
+          terminationGracePeriodSeconds: 30
+          dnsPolicy: ClusterFirst
+          securityContext: {}
+          schedulerName: default-scheduler
+      strategy:
+        type: RollingUpdate
+        rollingUpdate:
+          maxUnavailable: 25%
+          maxSurge: 25%
+      revisionHistoryLimit: 10
+      progressDeadlineSeconds: 600
+    status: {}

@@ -1,71 +1,69 @@
 apiVersion: v1
-items:
-- apiVersion: apps/v1
-  kind: Deployment
-  metadata:
-    creationTimestamp: "2026-12-29T04:59:33Z"
-    generation: 2
-    managedFields:
-    - apiVersion: apps/v1
-      fieldsType: FieldsV1
-      fieldsV1:
-        f:spec:
-          f:selector: {}
-          f:template:
-            f:metadata:
-              f:labels:
-                f:app: {}
-            f:spec:
-              f:containers:
-                k:{"name":"web"}:
-                  .: {}
-                  f:image: {}
-                  f:name: {}
-      manager: ci
-      operation: Apply
-      time: "2026-12-29T04:59:33Z"
-    - apiVersion: apps/v1
-      fieldsType: FieldsV1
-      fieldsV1:
-        f:spec:
-          f:replicas: {}
-      manager: kube-controller-manager
-      operation: Update
-      subresource: scale
-    name: web
-    namespace: shop
-    resourceVersion: "274"
-    uid: 2940ed06-0b62-4c40-9c4a-8b747f36001a
-  spec:
-    progressDeadlineSeconds: 600
-    replicas: 5
-    revisionHistoryLimit: 10
-    selector:
-      matchLabels:
-        app: web
-    strategy:
-      rollingUpdate:
-        maxSurge: 25%
-        maxUnavailable: 25%
-      type: RollingUpdate
-    template:
-      metadata:
-        labels:
-          app: web
-      spec:
-        containers:
-        - image: registry.example.com/web:1.4
-          imagePullPolicy: IfNotPresent
-          name: web
-          resources: {}
-          terminationMessagePath: /dev/termination-log
-          terminationMessagePolicy: File
-        dnsPolicy: ClusterFirst
-        restartPolicy: Always
-        schedulerName: default-scheduler
-        securityContext: {}
-        terminationGracePeriodSeconds: 30
-  status: {}
 kind: List
-metadata:
-  resourceVersion: ""
+items:
+  - apiVersion: apps/v1
+    kind: Deployment
+    metadata:
+      name: web
+      namespace: shop
+      uid: 3c2a0e3d-c2e1-448c-b117-e5b6546004db
+      resourceVersion: "274"
+      generation: 2
+      creationTimestamp: "2026-12-29T05:05:17Z"
+      managedFields:
+        - manager: ci
+          operation: Apply
+          apiVersion: apps/v1
+          time: "2026-12-29T05:05:17Z"
+          fieldsType: FieldsV1
+          fieldsV1:
+            f:spec:
+              f:selector: {}
+              f:template:
+                f:metadata:
+                  f:labels:
+                    f:app: {}
+                f:spec:
+                  f:containers:
+                    k:{"name":"web"}:
+                      ".": {}
+                      f:image: {}
+                      f:name: {}
+        - manager: kube-controller-manager
+          operation: Update
+          apiVersion: apps/v1
+          fieldsType: FieldsV1
+          fieldsV1:
+            f:spec:
+              f:replicas: {}
+          subresource: scale
+    spec:
+      replicas: 5
+      selector:
+        matchLabels:
+          app: web
+      template:
+        metadata:
+          labels:
+            app: web
+        spec:
+          containers:
+            - name: web
+              image: registry.example.com/web:1.4
+              resources: {}
+              terminationMessagePath: /dev/termination-log
+              terminationMessagePolicy: File
+              imagePullPolicy: IfNotPresent
+          restartPolicy: Always
+          terminationGracePeriodSeconds: 30
+          dnsPolicy: ClusterFirst
+          securityContext: {}
+          schedulerName: default-scheduler
+      strategy:
+        type: RollingUpdate
+        rollingUpdate:
+          maxUnavailable: 25%
+          maxSurge: 25%
+      revisionHistoryLimit: 10
+      progressDeadlineSeconds: 600
+    status: {}

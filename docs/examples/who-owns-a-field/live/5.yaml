@@ -1,81 +1,79 @@
 apiVersion: v1
+kind: List
 items:
-- apiVersion: apps/v1
-  kind: Deployment
-  metadata:
-    creationTimestamp: "2026-12-29T04:59:44Z"
-    generation: 3
-    labels:
-      team: checkout
-    managedFields:
-    - apiVersion: apps/v1
-      fieldsType: FieldsV1
-      fieldsV1:
-        f:metadata:
-          f:labels:
-            f:team: {}
-      manager: platform
-      operation: Apply
-    - apiVersion: apps/v1
-      fieldsType: FieldsV1
-      fieldsV1:
-        f:metadata:
-          f:labels:
-            f:team: {}
-        f:spec:
-          f:replicas: {}
-          f:selector: {}
-          f:template:
+  - apiVersion: apps/v1
+    kind: Deployment
+    metadata:
+      name: web
+      namespace: shop
+      uid: 8091d977-0569-4c78-b511-89a3e6585272
+      resourceVersion: "283"
+      generation: 3
+      creationTimestamp: "2026-12-29T05:05:26Z"
+      labels:
+        team: checkout
+      managedFields:
+        - manager: platform
+          operation: Apply
+          apiVersion: apps/v1
+          fieldsType: FieldsV1
+          fieldsV1:
             f:metadata:
               f:labels:
-                f:app: {}
+                f:team: {}
+        - manager: ci
+          operation: Apply
+          apiVersion: apps/v1
+          time: "2026-12-29T05:05:36Z"
+          fieldsType: FieldsV1
+          fieldsV1:
+            f:metadata:
+              f:labels:
+                f:team: {}
             f:spec:
-              f:containers:
-                k:{"name":"web"}:
-                  .: {}
-                  f:image: {}
-                  f:name: {}
-              f:tolerations: {}
-      manager: ci
-      operation: Apply
-      time: "2026-12-29T04:59:55Z"
-    name: web
-    namespace: shop
-    resourceVersion: "283"
-    uid: f2d53b07-f598-4ef7-92ae-853d52ed4454
-  spec:
-    progressDeadlineSeconds: 600
-    replicas: 3
-    revisionHistoryLimit: 10
-    selector:
-      matchLabels:
-        app: web
-    strategy:
-      rollingUpdate:
-        maxSurge: 25%
-        maxUnavailable: 25%
-      type: RollingUpdate
-    template:
-      metadata:
-        labels:
+              f:replicas: {}
+              f:selector: {}
+              f:template:
+                f:metadata:
+                  f:labels:
+                    f:app: {}
+                f:spec:
+                  f:containers:
+                    k:{"name":"web"}:
+                      ".": {}
+                      f:image: {}
+                      f:name: {}
+                  f:tolerations: {}
+    spec:
+      replicas: 3
+      selector:
+        matchLabels:
           app: web
-      spec:
-        containers:
-        - image: registry.example.com/web:1.4
-          imagePullPolicy: IfNotPresent
-          name: web
-          resources: {}
-          terminationMessagePath: /dev/termination-log
-          terminationMessagePolicy: File
-        dnsPolicy: ClusterFirst
-        restartPolicy: Always
-        schedulerName: default-scheduler
-        securityContext: {}
-        terminationGracePeriodSeconds: 30
-        tolerations:
-        - key: spot
-          operator: Exists
-  status: {}
-kind: List
-metadata:
-  resourceVersion: ""
+      template:
+        metadata:
+          labels:
+            app: web
+        spec:
+          containers:
+            - name: web
+              image: registry.example.com/web:1.4
+              resources: {}
+              terminationMessagePath: /dev/termination-log
+              terminationMessagePolicy: File
+              imagePullPolicy: IfNotPresent
+          restartPolicy: Always
+          terminationGracePeriodSeconds: 30
+          dnsPolicy: ClusterFirst
+          securityContext: {}
+          schedulerName: default-scheduler
+          tolerations:
+            - key: spot
+              operator: Exists
+      strategy:
+        type: RollingUpdate
+        rollingUpdate:
+          maxUnavailable: 25%
+          maxSurge: 25%
+      revisionHistoryLimit: 10
+      progressDeadlineSeconds: 600
+    status: {}
