@@ -6,6 +6,7 @@ import { SlowFirstSequencer } from "./test/support/slowFirst.ts";
 /** Left out on Windows, because they run shell scripts or make pipes and devices. */
 const unixOnly = [
   "test/controllers/replay.test.ts",
+  "test/docs/guides.test.ts",
   "test/server/cli/outputs.test.ts",
   "test/server/io/cluster/{credentials,hostile,kubeconfigs,reach,rotation}.test.ts",
   "test/server/io/files/{gitHistory,specialFiles}.test.ts",

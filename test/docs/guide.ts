@@ -10,7 +10,7 @@
 import { cpSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
 
-export const docsFolder = path.resolve(import.meta.dirname, "../../docs");
+export const docsFolder: string = path.resolve(import.meta.dirname, "../../docs");
 
 export interface Step {
   readonly command: string;
