@@ -172,7 +172,7 @@ function adviseRetiringOwners(snapshot: Snapshot, conflict: FieldConflict): Advi
   if (!applier.decided || owner === undefined || otherOwner !== undefined || !wasAppliedByOtherDeployer(snapshot, owner))
     return cure && { ...cure, advice: `${cure.advice}. Force would settle only this apply` };
   const sameNameAdvice = `This file was applied as ${owner.manager} before, and never as ${applier.manager}: apply it as ${owner.manager}`;
-  return { ...cure, advice: [sameNameAdvice, cure?.advice ?? []].flat().join(". ") };
+  return { ...cure, advice: cure === undefined ? sameNameAdvice : `${sameNameAdvice}, unless you mean to move it. ${cure.advice}` };
 }
 
 /** The option that forces the apply; undefined against an autoscaler, which would write the field again. */

@@ -1,7 +1,10 @@
 /** Words a retirement: as the advice and command of a finding, and as the preview that the editor and `migrate --retire` show. */
 
+import { lastAppliedAnnotation } from "../../../../shared/apply/lastApplied.ts";
 import type { ManagedFieldsEntry } from "../../../../shared/apply/model.ts";
 import { groupBy, memoize } from "../../../../shared/fieldpath/collections.ts";
+import { equalPaths, fieldPath } from "../../../../shared/fieldpath/pathElement.ts";
+import { isMap } from "../../../../shared/fieldpath/value.ts";
 import { isBookkeepingField, isDeployerMetadata } from "../../../../shared/ownership/deployers.ts";
 import { describeRemovals, type RemovedField } from "../../../../shared/ownership/fields/droppedFields.ts";
 import type { Advice, AdvisedCommand } from "../../../../shared/ownership/finding.ts";
@@ -38,7 +41,7 @@ export function adviseRetirement(snapshot: Snapshot, retirement: Retirement): Ad
   // Tracking labels go with every retirement, and are listed only in the preview.
   const removals = describeRemovals(
     snapshot,
-    step.removed.filter(({ path }) => !isTrackingField(snapshot, path)),
+    step.removed.flatMap(splitMetadataMap).filter(({ path }) => !isTrackingField(snapshot, path)),
     "s",
   );
   const deployerCount = listRetiredDeployers(snapshot, retirement).length;
@@ -58,6 +61,19 @@ export function adviseRetirement(snapshot: Snapshot, retirement: Retirement): Ad
   const command = getCommandBuilder(snapshot)(retirement);
   const scriptHint = command === undefined ? ["kubectl ownership migrate --retire writes the script for that"] : [];
   return { advice: [...sentences, ...scriptHint].join(". "), command };
+}
+
+/** "Deletes labels" would not say which, so a whole map of labels or annotations is told key by key. */
+function splitMetadataMap(field: RemovedField): readonly RemovedField[] {
+  const { path, live, becomes, others } = field;
+  const section = ["labels", "annotations"].find((name) => equalPaths(path, fieldPath("metadata", name)));
+  if (section === undefined || !isMap(live) || live.size === 0 || becomes !== "none" || others.length > 0) return [field];
+  return [...live].map(([key, value]) => ({
+    ...field,
+    path: fieldPath("metadata", section, key),
+    // The annotation's value is a whole manifest, which is not worth quoting.
+    live: key === lastAppliedAnnotation ? new Map() : value,
+  }));
 }
 
 function isTrackingField({ object }: Snapshot, path: RemovedField["path"]): boolean {
@@ -91,7 +107,7 @@ export function describeRetirement(snapshot: Snapshot, retirement: Retirement): 
   const objectName = formatObjectKey({ ...object, name: object.name ?? "" });
   const passedPaths = (step?.passedPaths ?? []).map((path) => ({ path }));
   const subject = step?.method === "remove" ? "The command" : "The next apply then";
-  const removals = (step?.removed ?? []).flatMap((field) => describeRemovals(snapshot, [field], "s"));
+  const removals = (step?.removed ?? []).flatMap(splitMetadataMap).flatMap((field) => describeRemovals(snapshot, [field], "s"));
   return [
     ...listOtherUnits(snapshot, retirement).map(describeFirstStep),
     ...(passedPaths.length > 0 && applier.decided
