@@ -6,7 +6,7 @@ import { findInnerUnits, type InnerUnit } from "../../repository/catalog/innerUn
 import type { Workspace } from "../../repository/catalog/model.ts";
 import { type ApplyUnit, createFilesUnit, getRepositoryRelativeName } from "../../repository/deployers/applyUnit.ts";
 import type { InputFileText } from "../../unit/types/plan.ts";
-import { findUnrenderedSource, isJsonnetOfOtherUnit, isUnlistedBelowKustomization, isUnusedInput } from "./unappliedInputs.ts";
+import { findUnrenderedSource, isJsonnetOfOtherUnit, isStaticPod, isUnlistedBelowKustomization, isUnusedInput } from "./unappliedInputs.ts";
 
 export interface UnitSelection {
   readonly unit: ApplyUnit;
@@ -51,9 +51,9 @@ export async function selectUnits(
   for (const [index, input] of inputs.entries()) {
     if (listedUnitsPerInput[index]?.length !== 0 || isJsonnetOfOtherUnit(workspace, input, inputPaths)) continue;
     const unrenderedUnit = findUnrenderedSource(workspace, input, inputPaths);
+    const looksUnapplied = (): boolean => isUnlistedBelowKustomization(workspace, input, inputPaths) || isStaticPod(workspace, input);
     if (unrenderedUnit !== undefined) unrenderedUnits.push(unrenderedUnit);
-    else if (isUnusedInput(workspace, input, inputPaths) || (isSimulated && isUnlistedBelowKustomization(workspace, input, inputPaths)))
-      unusedInputs.push(input);
+    else if (isUnusedInput(workspace, input, inputPaths) || (isSimulated && looksUnapplied())) unusedInputs.push(input);
     else appliedInputs.push(input);
   }
   const selections = [

@@ -1,6 +1,9 @@
 /** Finds the files of a searched folder that kubectl does not apply as they are: unused manifests, and the sources of tools that we never run. */
 import path from "node:path";
+import { stringAt, valueAt } from "../../../shared/fieldpath/value.ts";
 import { couldBeManifest } from "../../../shared/manifest/couldBeManifest.ts";
+import { readDocumentsAsKubectl } from "../../../shared/manifest/kubectlValues.ts";
+import { maxDocumentLength } from "../../../shared/manifest/parseDocument.ts";
 import type { WorkspaceFiles } from "../../io/files/files.ts";
 import { listFolderAndAncestors } from "../../io/files/findFiles.ts";
 import { kustomizationNames } from "../../io/files/index/kustomization.ts";
@@ -49,6 +52,18 @@ export function isUnlistedBelowKustomization(
     files.index.findDeclaredIn(file).length === 0 &&
     couldBeManifest(text)
   );
+}
+
+/**
+ * Whether a file looks like a static Pod, which a kubelet reads from its disk and recreates on any edit. It has one Pod, of `kube-system`
+ * and on the host's network, and nothing says that it is applied.
+ */
+export function isStaticPod({ files, catalog }: Workspace, { path: file, text, isNamed, isInNamedFolder }: InputFileText): boolean {
+  if (file === undefined || isNamed || isInNamedFolder || !text.includes("hostNetwork") || !/^kind: Pod\b/m.test(text)) return false;
+  if (catalog.findUnitsUsing(file).length > 0 || files.getRules(file)?.manager !== undefined) return false;
+  const [pod, otherDocument] = text.length > maxDocumentLength ? [] : readDocumentsAsKubectl(text).documents;
+  const isOnHostNetwork = valueAt(pod, "spec", "hostNetwork") === true;
+  return otherDocument === undefined && isOnHostNetwork && stringAt(pod, "metadata", "namespace") === "kube-system";
 }
 
 /** Returns the file that declares the unit or an ancestor, and the kustomization that has commented out its entry. */

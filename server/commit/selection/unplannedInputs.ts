@@ -12,7 +12,7 @@ import { createUnitFinding } from "../../unit/builds/unitFindings.ts";
 import { assemblePlan } from "../../unit/plan/fragment.ts";
 import type { Gap, InputFileText, Plan, RuleSettings, UnitFinding } from "../../unit/types/plan.ts";
 import type { UnitSelection } from "./selectUnits.ts";
-import { findDisabledEntry } from "./unappliedInputs.ts";
+import { findDisabledEntry, isStaticPod } from "./unappliedInputs.ts";
 
 /**
  * Returns an error plan if the unit's `.field-ownership.yaml` is invalid. The unit is then not rendered, since that file could name any
@@ -39,12 +39,21 @@ export function createUnusedFilePlan(
   const [entry] = [...catalog.findUnitsUsing(file), unit].flatMap((user) => findDisabledEntry(files, user) ?? []);
   const getName = (name: string): string => getRepositoryRelativeName(name, files.getWorkspaceScope().repositoryRoots);
   const subject = entry === undefined || entry.file === file ? "it" : `${getName(entry.file)}, which deploys it,`;
-  const statement = {
-    verdict: "notChecked",
-    detail: entry ? `${subject} is commented out in ${getName(entry.disabledIn)}` : "no kustomization uses this file",
-    advice: entry ? "Restore that entry if it should be applied" : "List it if it should be applied",
-  } as const;
-  const finding = createUnitFinding({ rule: unusedFile, ...statement, file, range }, planner.getRuleConfig(file), text);
+  function explain(): { readonly detail: string; readonly advice: string } {
+    if (entry !== undefined)
+      return {
+        detail: `${subject} is commented out in ${getName(entry.disabledIn)}`,
+        advice: "Restore that entry if it should be applied",
+      };
+    if (inputs.some((input) => isStaticPod(planner, input)))
+      return {
+        detail: "it looks like a static Pod, which no apply sends",
+        advice: "Give it a manager in .field-ownership.yaml if one does",
+      };
+    return { detail: "no kustomization uses this file", advice: "List it if it should be applied" };
+  }
+  const draft = { rule: unusedFile, verdict: "notChecked", ...explain(), file, range } as const;
+  const finding = createUnitFinding(draft, planner.getRuleConfig(file), text);
   return assemblePlan(unit, [{ findings: finding === undefined ? [] : [finding], texts: new Map([[file, text]]) }]);
 }
 
