@@ -2,10 +2,12 @@
 
 import { dirname } from "node:path";
 import { printJson } from "../../../shared/fieldpath/json.ts";
+import { couldBeManifest } from "../../../shared/manifest/couldBeManifest.ts";
 import { isLockedByGitCrypt } from "../../../shared/manifest/gitCrypt.ts";
 import { parseDocument } from "../../../shared/manifest/parseDocument.ts";
 import { buildFails } from "../../checks/rules/deployment/buildFails.ts";
 import type { Cluster } from "../../io/cluster/ports.ts";
+import { isWithin } from "../../io/files/findFiles.ts";
 import { readTextFile } from "../../io/files/regularFile.ts";
 import type { Workspace } from "../../repository/catalog/model.ts";
 import type { RenderedUnit } from "../../repository/catalog/renderings.ts";
@@ -171,7 +173,7 @@ async function planUnrenderableUnit(
   renderedUnit: RenderedUnit,
   options: PlanOptions,
 ): Promise<PlannedSelection> {
-  const inputs = selection.inputs.filter(({ path = "" }) => !renderedUnit.isPinned && planner.files.getRole(path).kind !== "template");
+  const inputs = renderedUnit.isPinned ? [] : withoutChartContent(planner, selection);
   const { plan, childUnits } = await planPlainManifests(planner, { ...selection, inputs }, options);
   const { refusal } = renderedUnit.rendering;
   const config = planner.getRuleConfig(refusal?.file ?? "");
@@ -190,6 +192,16 @@ async function planUnrenderableUnit(
   for (const { file, range } of gaps)
     if (range.end > 0 && !textsByPath.has(file)) textsByPath.set(file, await readTextFile(file, maxFileBytes).catch(() => ""));
   return { plan: { ...plan, findings, gaps, leftOut, texts: createSourceTexts(textsByPath, plan.objects) }, childUnits };
+}
+
+/** A chart's objects come only from its rendering, whatever manifests lie in its folder. */
+function withoutChartContent({ files }: Planner, { unit, inputs }: UnitSelection): readonly InputFileText[] {
+  const isChartFile = ({ path = "" }: InputFileText): boolean => unit.source.kind === "chart" && files.getRole(path).kind === "chart";
+  const chartFolders = inputs.filter(isChartFile).map(({ path = "" }) => dirname(path));
+  return inputs.filter(({ path = "", text, isNamed }) => {
+    const isStrayManifest = !isNamed && chartFolders.some((folder) => isWithin(path, folder)) && couldBeManifest(text);
+    return files.getRole(path).kind !== "template" && !isStrayManifest;
+  });
 }
 
 async function decideOnFailedBuild(
