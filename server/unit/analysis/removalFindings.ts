@@ -2,7 +2,7 @@
 
 import { memoize } from "../../../shared/fieldpath/collections.ts";
 import { toJsonPointer } from "../../../shared/fieldpath/jsonPointer.ts";
-import type { Value } from "../../../shared/fieldpath/value.ts";
+import { type Value, valueAt } from "../../../shared/fieldpath/value.ts";
 import { hookAnnotation, readHookEvents } from "../../../shared/manifest/helmMetadata.ts";
 import { containsOffset, type Range } from "../../../shared/manifest/model.ts";
 import type { PrunedObject } from "../../../shared/ownership/applyPolicy.ts";
@@ -99,6 +99,10 @@ export function summarizeUnit(renderedUnit: RenderedUnit): RenderedUnitSummary {
       const source = sources.get(hookAnnotationPointer) ?? sources.get("");
       return { key: readObjectKey(value), running: readRunningHook(value), ...(source?.file ? toSourceLocation(source) : defaultLocation) };
     });
+  // An encrypted manifest is an object of its own, and no generator's input.
+  const encryptedManifests = new Set(
+    members.flatMap(({ value, sources }) => (valueAt(value, "sops") ? (sources.get("")?.file ?? []) : [])),
+  );
   return {
     objects,
     hooks: [...runningHooks, ...(rendering.idleHooks ?? []).map((hook) => ({ ...hook, running: undefined }))],
@@ -108,7 +112,7 @@ export function summarizeUnit(renderedUnit: RenderedUnit): RenderedUnitSummary {
       release === undefined &&
       renderedUnit.deployer !== undefined &&
       getToolProfile(renderedUnit.deployer).folders.decryptsSops === true &&
-      [...files.values()].some((text) => text.includes("ENC[AES256_GCM,")),
+      [...files].some(([input, text]) => text.includes("ENC[AES256_GCM,") && !encryptedManifests.has(input)),
     defaultLocation,
     includedCharts: listIncludedCharts(renderedUnit),
     findDisablingHelmValue: release && ((key) => getFinder(release)(key)),
