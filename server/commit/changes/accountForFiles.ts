@@ -18,6 +18,7 @@ import type { ChangedFile } from "../../unit/types/changedFiles.ts";
 import type { FileAccountRequest, Plan, PlanAction, PlannedObject } from "../../unit/types/plan.ts";
 import type { UnitTree } from "../selection/unitTree.ts";
 import type { UnitChanges } from "./affectedUnits.ts";
+import { hasWrittenObjects } from "./buildRecords.ts";
 import type { Sides } from "./changedInputs.ts";
 import { createFileReaderFinder, type FileReaders } from "./fileReaders.ts";
 import { listDifferences, readWrittenObjects } from "./objectVersions.ts";
@@ -54,7 +55,7 @@ export async function accountForFiles(sides: Sides, changes: UnitChanges, reques
     if (!changes.affectedIds.has(id))
       return source.kind === "unavailable" ? { status: "notChecked", cause: source.cause, reason: source.reason } : { status: "noEffect" };
     const plan = plansById.get(id);
-    if (plan !== undefined) return judgeByPlan(plan, file, listObjectChanges);
+    if (plan !== undefined) return judgeByPlan(sides, plan, file, listObjectChanges);
     // Another shard has the plan.
     return request.isShard
       ? { status: "shown" }
@@ -74,6 +75,7 @@ export async function accountForFiles(sides: Sides, changes: UnitChanges, reques
 
   /** Undefined if the file is no deployment input. */
   async function accountForFile(file: string): Promise<FileWithText | undefined> {
+    if (changes.documentation.has(file) && changes.records.listReaders(file).length === 0) return undefined;
     const name = getRepositoryRelativeName(file, [revision.root]);
     const fileReaders = findReaders(file);
     const { readers, removedUnit, absentUnit } = fileReaders;
@@ -92,12 +94,12 @@ export async function accountForFiles(sides: Sides, changes: UnitChanges, reques
 
     const change = before === undefined ? "added" : after === undefined ? "deleted" : "changed";
     const [entry, text] = [{ file, change, ...verdict } as const, (after ?? before)?.text];
-    if (verdict.status !== "notChecked" && verdict.status !== "unread") return { entry, text };
+    if (verdict.status === "shown" || verdict.status === "noEffect") return { entry, text };
     const { deploymentInput, outOfScope = [] } = head.files.getRules(file) ?? {};
     const isExcluded = deploymentInput === false || (readers.length === 0 && !hasInputName && !removedUnit?.isDeclaredHere);
     if (isExcluded && !verdict.isCountedInPlan) return undefined;
     const isAccepted = [...accepted, ...outOfScope].some((cause) => cause === verdict.cause);
-    return { entry: isAccepted ? { ...entry, status: "outOfScope" } : { ...entry, ...listObjectChanges() }, text };
+    return { entry: { ...entry, ...listObjectChanges(), ...(isAccepted && { status: "outOfScope" }) }, text };
   }
 
   const entries: FileWithText[] = [];
@@ -115,29 +117,40 @@ const outlinePlan = memoize((plan: Plan) => {
     !["unchanged", "notChecked", "outOfScope"].includes(action) && hook?.isCounted !== false;
   const listReasons = (wantedAction: PlanAction) =>
     objects.flatMap(({ action, notChecked, file }) => (action === wantedAction && notChecked ? { ...notChecked, file } : []));
-  const [reasons, acceptedReasons] = [[...gaps, ...listReasons("notChecked")], listReasons("outOfScope")];
+  const reasons = [...gaps, ...listReasons("notChecked")];
+  const acceptedReasons = [...outOfScope.filter(({ isPreexisting }) => !isPreexisting), ...listReasons("outOfScope")];
   return {
     fails: willUnitFail(plan) || leftOut.some(({ broken }) => broken),
     shownKeys: [...objects.filter(isShown), ...unapplied].map(({ object }) => object),
     firstReason: reasons[0],
     reasonsByFile: groupBy(reasons, ({ file }) => file),
-    undeployedReasonsByFile: new Map(
-      acceptedReasons.flatMap(({ cause, file, reason }) => (cause === "undeployed" ? [[file, reason]] : [])),
-    ),
-    hasAcceptedGap: outOfScope.length + acceptedReasons.length > 0,
+    firstAcceptedReason: acceptedReasons.find(({ cause }) => cause !== "undeployed"),
+    acceptedReasonsByFile: groupBy(acceptedReasons, ({ file }) => file),
   };
 });
 
-function judgeByPlan(plan: Plan, file: string, listObjectChanges: () => ObjectChanges): Verdict {
-  const { fails, shownKeys, firstReason, reasonsByFile, undeployedReasonsByFile, hasAcceptedGap } = outlinePlan(plan);
+function judgeByPlan({ head, revision }: Sides, plan: Plan, file: string, listObjectChanges: () => ObjectChanges): Verdict {
+  const { fails, shownKeys, firstReason, reasonsByFile, firstAcceptedReason, acceptedReasonsByFile } = outlinePlan(plan);
   if (fails) return { status: "shown" };
-  const undeployedReason = undeployedReasonsByFile.get(file);
-  if (undeployedReason !== undefined) return { ...unread, reason: undeployedReason };
-  const reason = reasonsByFile.get(file)?.[0] ?? firstReason;
-  if (reason === undefined) return { status: shownKeys.length > 0 ? "shown" : hasAcceptedGap ? "outOfScope" : "noEffect" };
+  const undeployed = acceptedReasonsByFile.get(file)?.find(({ cause }) => cause === "undeployed");
+  if (undeployed !== undefined) return { ...unread, reason: undeployed.reason };
+  const judgeByGap = (reason: NotCheckedReason | undefined, acceptedReason: NotCheckedReason | undefined): Verdict | undefined =>
+    reason ? toGapVerdict(reason) : acceptedReason && { ...toGapVerdict(acceptedReason), status: "outOfScope" };
+  const ownVerdict = judgeByGap(reasonsByFile.get(file)?.[0], acceptedReasonsByFile.get(file)?.[0]);
+  const verdict = ownVerdict ?? judgeByGap(firstReason, firstAcceptedReason);
+  if (verdict === undefined) return { status: shownKeys.length > 0 ? "shown" : "noEffect" };
+
   // Beside a gap, the changes that the plan shows may all come from other files. A build can add to an object's name.
   const isAmongShown = ({ kind, name }: ObjectKey): boolean => shownKeys.some((key) => key.kind === kind && key.name.includes(name));
-  return shownKeys.length > 0 && Object.values(listObjectChanges()).flat().every(isAmongShown) ? { status: "shown" } : toGapVerdict(reason);
+  const changedKeys = Object.values(listObjectChanges()).flat();
+  if (changedKeys.length > 0 && changedKeys.every(isAmongShown)) return { status: "shown" };
+  const name = getRepositoryRelativeName(file, [revision.root]);
+  const isUnrenderedInput = plan.inputChanges?.some((change) => change.name === name && change.before !== change.after);
+  if (ownVerdict !== undefined || isUnrenderedInput) return verdict;
+  // An accepted gap is in every plan of its unit, so it stands for another file's change only if nothing else can.
+  const isAccepted = verdict.status === "outOfScope";
+  if (shownKeys.length > 0) return isAccepted || changedKeys.length === 0 ? { status: "shown" } : verdict;
+  return isAccepted && changedKeys.length === 0 && hasWrittenObjects(head, file) ? { status: "noEffect" } : verdict;
 }
 
 function toGapVerdict({ cause, reason }: NotCheckedReason): Verdict {

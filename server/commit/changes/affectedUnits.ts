@@ -25,6 +25,7 @@ import {
   listChangedVariables,
   usesVariable,
 } from "./compareBuilds.ts";
+import { findChangedDocumentation } from "./documentation.ts";
 import { findFormerRelease, matchMovedUnits } from "./movedUnits.ts";
 import { findReach, isReferenceable, listDifferingObjects, printDeclaration } from "./reach.ts";
 import { type BaseGap, createUnreadableInputFinder } from "./unreadableInputs.ts";
@@ -45,6 +46,8 @@ export interface UnitChanges {
   /** Whether the unit's deployer object or its `.field-ownership.yaml` differs from the base. */
   findChangedSetting(unit: ApplyUnit): "declaration" | "configuration" | undefined;
   readonly records: BuildRecords;
+  /** The changed files that only a build could show to be inputs. */
+  readonly documentation: ReadonlySet<string>;
   /** Finds an input of a unit, of the base or the head, that cannot be read in the base. */
   findUnreadableInput(unit: ApplyUnit): Promise<BaseGap | undefined>;
 }
@@ -77,6 +80,9 @@ export async function findAffectedUnits(sides: Sides): Promise<UnitChanges> {
   await changed.add(revision.changedFiles);
   const reach = await findReach(sides, changed, loadTexts);
   await addUnitsWithoutInputs(sides);
+  const documentation = await findChangedDocumentation(sides);
+  const changedInputs = documentation.size === 0 ? changed : createFileClosure(sides, loadTexts);
+  await changedInputs.add(revision.changedFiles.filter((file) => !documentation.has(file)));
 
   const configFolders = revision.changedFiles.flatMap((file) => (path.basename(file) === projectConfigName ? path.dirname(file) : []));
   const isReconfigured = (unit: ApplyUnit): boolean =>
@@ -158,14 +164,16 @@ export async function findAffectedUnits(sides: Sides): Promise<UnitChanges> {
 
     async function differs(formerUnit: ApplyUnit): Promise<boolean> {
       if (droppedChildren.length > 0) return true;
-      if (was === undefined || is === undefined) return was !== is || hasChangedInput(sides, changed, unit, formerUnit);
+      if (was === undefined || is === undefined) return was !== is || hasChangedInput(sides, changedInputs, unit, formerUnit);
       if (!isAsBuilt && isRedeclared(was.unit, is.unit)) return true;
       if (haveOtherOutput(was, is, revision) || haveOtherComments(was, is, revision)) return true;
       if (is.rendering.objects.some(({ value }) => usesVariable(value, changedVariables))) return true;
       if ((await findUnusedValues(is, was)).length > 0) return true;
       // The controller may get the new files before an object that it looks up, although both together render as before.
-      if (!isPartlyKnown(is.rendering)) return references.length > 0 && hasChangedInput(sides, changed, is.unit, was.unit);
-      return references.length > 0 || hasChangedSecret(is.unit) || (!is.isPinned && hasChangedInput(sides, changed, is.unit, was.unit));
+      if (!isPartlyKnown(is.rendering)) return references.length > 0 && hasChangedInput(sides, changedInputs, is.unit, was.unit);
+      return (
+        references.length > 0 || hasChangedSecret(is.unit) || (!is.isPinned && hasChangedInput(sides, changedInputs, is.unit, was.unit))
+      );
     }
     const unreadableInput = await findUnreadableInput(unit, former ?? unit, is?.rendering.files);
     if (unreadableInput !== undefined) unreadableInputsById.set(unit.id, unreadableInput);
@@ -220,6 +228,7 @@ export async function findAffectedUnits(sides: Sides): Promise<UnitChanges> {
       return isReconfigured(unit) ? "configuration" : undefined;
     },
     records,
+    documentation,
     findUnreadableInput: async (unit) => unreadableInputsById.get(unit.id) ?? findUnreadableInput(unit, unit),
   };
 }

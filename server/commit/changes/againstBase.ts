@@ -58,7 +58,7 @@ export function createBaseComparison(sides: Sides, changes: UnitChanges, findClu
   }
 
   async function settleUnknowns(unit: ApplyUnit, prediction: PredictedUnit): Promise<PredictedUnit> {
-    const plan = prediction.gaps.length === 0 ? prediction : markUntouchedGaps(prediction, revision, findClusterView?.(unit).own);
+    const plan = prediction.gaps.length === 0 ? prediction : markUntouchedGaps(prediction, sides, findClusterView?.(unit).own);
     const hasUnknowns = plan.gaps.some(({ cause }) => cause === "encrypted") || plan.objects.some(({ action }) => action === "notChecked");
     const own = hasUnknowns ? findClusterView?.(unit).own : undefined;
     // With a note, the cluster has an earlier commit than the base.

@@ -101,6 +101,11 @@ export function isManifest({ files, inputTexts }: UnitTree, file: string): boole
   return files.getRole(file).kind === "manifest" && couldBeManifest(inputTexts.get(file) ?? "");
 }
 
+/** Whether a file holds objects or patches that can be read without a build, whatever uses it. */
+export function hasWrittenObjects({ files, inputTexts }: UnitTree, file: string): boolean {
+  return ["manifest", "overlayInput"].includes(files.getRole(file).kind) && couldBeManifest(inputTexts.get(file) ?? "");
+}
+
 const chartPartPattern = /^(?:(?:templates|crds|charts)\/|(?:Chart|values|requirements)\.(?:yaml|lock|schema\.json)$|\.\.\/)/;
 
 /** Helm loads every file of a chart's folder, also the values that only another release takes. */

@@ -24,8 +24,9 @@ export async function listInputChanges(sides: Sides, plan: Plan): Promise<readon
 }
 
 /** Leaves out Kubernetes objects, such as a HelmRelease: the unit that applies them shows their diff. */
-async function listChartInputChanges({ head, revision }: Sides, { unit, gaps }: Plan): Promise<readonly InputChange[]> {
-  if (unit.source.kind !== "unavailable" && !gaps.some(({ cause }) => cause === "not-fetched")) return [];
+async function listChartInputChanges({ head, revision }: Sides, { unit, gaps, objects }: Plan): Promise<readonly InputChange[]> {
+  const isUnrendered = unit.source.kind === "unavailable" || (unit.source.kind === "chart" && objects.length === 0 && gaps.length > 0);
+  if (!isUnrendered && !gaps.some(({ cause }) => cause === "not-fetched")) return [];
   const generatorPaths = unit.declaration?.isManifest && unit.declaration.renderBlocker ? listUnitPaths(unit, revision.root) : [];
   const isInput = (file: string): boolean =>
     gaps.some((gap) => gap.file === file) ||

@@ -1,26 +1,40 @@
 /** Finds the gaps of an affected unit that the base had too, and that the change does not reach. */
 
-import type { Revision } from "../../io/files/git/revision.ts";
 import type { Gap, PredictedUnit } from "../../unit/types/plan.ts";
 import type { AppliedUnit } from "../simulation/simulatedCluster.ts";
+import { hasWrittenObjects } from "./buildRecords.ts";
+import type { Sides } from "./changedInputs.ts";
+
+export function markUntouchedGaps(plan: PredictedUnit, sides: Sides, former: AppliedUnit | undefined): PredictedUnit {
+  const { unit, gaps, objects } = plan;
+  if (former?.outcome !== "built") return plan;
+  const changedFiles = new Set(sides.revision.changedFiles);
+  const filesWithChanges = new Set(objects.flatMap(({ action, file }) => (action === "unchanged" ? [] : file)));
+  const isConfined = gaps.some(isAboutMissingInput) && isConfinedToManifests(plan, sides, former);
+  function isUntouched(gap: Gap): boolean {
+    if (changedFiles.has(gap.file)) return false;
+    // Such a gap is about what one object does to another, which the base does not deploy.
+    if (gap.cause === "no-live-object") return !filesWithChanges.has(gap.file) && objects.some(({ file }) => file === gap.file);
+    // A missing input also leaves the unit's deletions unknown, which is reported where the unit is declared.
+    return isConfined && (isAboutMissingInput(gap) || (gap.cause === "unknown-input" && gap.file === unit.declaredAt.file));
+  }
+  return { ...plan, gaps: gaps.map((gap) => (isUntouched(gap) ? { ...gap, isPreexisting: true } : gap)) };
+}
 
 /**
- * A kustomization, a patch or a values file can change what a missing base or chart renders. So a gap is marked only if the change is
- * confined to other files, each of which holds objects that were rendered and compared, and if it removes no object.
+ * A kustomization, a patch, a template or a values file can change what a missing base or chart renders. So the change must be confined
+ * to other files, each of which holds objects that were rendered and compared, and it must remove no object.
  */
-export function markUntouchedGaps(plan: PredictedUnit, { changedFiles }: Revision, former: AppliedUnit | undefined): PredictedUnit {
-  const { unit, gaps, objects, texts } = plan;
-  if (former?.outcome !== "built" || unit.source.kind === "chart" || !gaps.some(isAboutMissingInput)) return plan;
+function isConfinedToManifests({ unit, objects, texts }: PredictedUnit, { head, revision }: Sides, former: AppliedUnit): boolean {
   const inputFiles = new Set([...texts.files, unit.declaredAt.file]);
-  const changedInputs = changedFiles.filter((file) => inputFiles.has(file));
-  const manifestFiles = new Set(objects.flatMap(({ action, file }) => (action === "update" ? file : [])));
+  const isInput = (file: string): boolean => inputFiles.has(file) || head.catalog.findUnitsUsing(file).some(({ id }) => id === unit.id);
+  const changedInputs = revision.changedFiles.filter(isInput);
+  const updatedFiles = new Set(objects.flatMap(({ action, file }) => (action === "update" ? file : [])));
+  const isComparedManifest = (file: string): boolean =>
+    updatedFiles.has(file) && (unit.source.kind !== "chart" || hasWrittenObjects(head, file));
   const names = new Set(objects.map(({ object }) => `${object.kind} ${object.name}`));
   const keepsAllObjects = former.objects.every(({ key }) => names.has(`${key.kind} ${key.name}`));
-  if (changedInputs.length === 0 || !changedInputs.every((file) => manifestFiles.has(file)) || !keepsAllObjects) return plan;
-  // A missing input also leaves the unit's deletions unknown, which is reported where the unit is declared.
-  const isConsequence = ({ cause, file }: Gap): boolean => cause === "unknown-input" && file === unit.declaredAt.file;
-  const isUntouched = (gap: Gap): boolean => (isAboutMissingInput(gap) || isConsequence(gap)) && !changedInputs.includes(gap.file);
-  return { ...plan, gaps: gaps.map((gap) => (isUntouched(gap) ? { ...gap, isPreexisting: true } : gap)) };
+  return changedInputs.length > 0 && changedInputs.every(isComparedManifest) && keepsAllObjects;
 }
 
 /** A gap with an empty list of kinds is about the base's own rendering. */

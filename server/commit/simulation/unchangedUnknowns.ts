@@ -46,6 +46,6 @@ export function settleUnchangedUnknowns(
     ...plan,
     objects: plan.objects.map(settle),
     gaps: plan.gaps.filter((gap) => !isSettledGap(gap)),
-    outOfScope: [...plan.outOfScope, ...plan.gaps.filter(isSettledGap)],
+    outOfScope: [...plan.outOfScope, ...plan.gaps.filter(isSettledGap).map((gap): Gap => ({ ...gap, isPreexisting: true }))],
   };
 }

@@ -6,6 +6,8 @@ const inputNamePattern = /\.(?:ya?ml|json|tpl|gotmpl|jsonnet|libsonnet|cue|tgz)$
 /** The folders of CI systems, editors, dependencies and documentation. */
 const unrelatedFolderPattern =
   /^(?:\.(?:github|gitlab|gitea|forgejo|circleci|buildkite|woodpecker|vscode|devcontainer|idea)|node_modules|docs?|documentation)$/;
+const documentationPattern =
+  /(?:^|\/)(?:(?:README|CHANGELOG|LICENSE|OWNERS)(?:\.(?:rst|adoc|txt|md\.gotmpl))?|(?:[A-Z_-]+|[Rr]eadme|docs?\/.+)\.md)$/;
 /** The folders of other tools. Only a manifest or a values file counts there. */
 const otherToolFolderPattern =
   /^(?:\.(?!helm|k8s|kube|deploy|argo|flux).*|ansible|playbooks|(?:group|host)_vars|talos|locales?|i18n|testdata|vendor)$/;
@@ -21,6 +23,11 @@ const otherToolKeyPattern = /^(?:openapi|swagger|asyncapi|stages|site_name|suite
 export function hasDeploymentInputName(name: string): boolean {
   const folders = name.split("/");
   return inputNamePattern.test(folders.pop() ?? "") && !folders.some((folder) => unrelatedFolderPattern.test(folder));
+}
+
+/** Whether the path is one that documentation has by convention. Other Markdown may be content to serve, and Helm renders all of `templates`. */
+export function hasDocumentationName(name: string): boolean {
+  return documentationPattern.test(name) && !name.split("/").includes("templates");
 }
 
 /** `text` is undefined if the file cannot be read. */

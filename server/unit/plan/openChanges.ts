@@ -5,12 +5,12 @@ import type { Plan, UnappliedChange } from "../types/plan.ts";
 
 /** Selects the files that a report lists by name. */
 export function selectListedFiles(files: readonly ChangedFile[] = []): readonly ChangedFile[] {
-  return files.filter(({ status }) => status === "notChecked" || status === "unread");
+  return files.filter(({ status }) => status !== "shown" && status !== "noEffect");
 }
 
-/** Selects the listed files for which no plan has a gap. */
+/** Selects the listed files for which no plan has a gap, and that the user has not accepted. */
 export function selectUncountedFiles(files: readonly ChangedFile[] = []): readonly ChangedFile[] {
-  return selectListedFiles(files).filter(({ isCountedInPlan }) => !isCountedInPlan);
+  return selectListedFiles(files).filter(({ status, isCountedInPlan }) => status !== "outOfScope" && !isCountedInPlan);
 }
 
 /** Such as "1 removed from the files, 2 changed files not checked". Empty if the plans' counts cover the whole change. */
@@ -18,10 +18,12 @@ export function describeOpenChanges(plans: readonly Plan[], files: readonly Chan
   const unapplied = plans.flatMap((plan) => plan.unapplied ?? []);
   const removedCount = unapplied.filter(({ change }) => change === "removed").length;
   const [editCount, fileCount] = [unapplied.length - removedCount, selectUncountedFiles(files).length];
+  const acceptedCount = files.filter(({ status }) => status === "outOfScope").length;
   return [
     removedCount > 0 ? `${removedCount} removed from the files` : [],
     editCount > 0 ? `${formatCount(editCount, "edit")} not applied` : [],
     fileCount > 0 ? `${formatCount(fileCount, "changed file")} not checked` : [],
+    acceptedCount > 0 ? `${formatCount(acceptedCount, "changed file")} out of scope` : [],
   ]
     .flat()
     .join(", ");

@@ -85,14 +85,14 @@ function createGroup(
 function describeVerdict({ comparisons }: Changes, plans: readonly Plan[], notCheckedCount: number): OwnershipTreeNode {
   if (plans.length === 0 && notCheckedCount > 0) return createNote("verdict", "Not checked", { outcome: "notChecked" });
   const fileCount = comparisons.reduce((count, { changedFiles }) => count + changedFiles.length, 0);
-  if (plans.length === 0) {
+  const uncheckedFiles = comparisons.flatMap((comparison) => comparison.uncheckedFiles ?? []);
+  const openChanges = describeOpenChanges(plans, uncheckedFiles);
+  if (plans.length === 0 && openChanges === "") {
     const description = fileCount === 0 ? "" : `in ${formatCount(fileCount, "changed file")}`;
     return createNote("verdict", fileCount === 0 ? "No changes" : "No object changes", { description, outcome: "unchanged" });
   }
   const { outcome, counts } = summarize(plans);
   const shownCounts = { ...counts, unchanged: 0, notChecked: Math.max(counts.notChecked, notCheckedCount) };
-  const uncheckedFiles = comparisons.flatMap((comparison) => comparison.uncheckedFiles ?? []);
-  const openChanges = describeOpenChanges(plans, uncheckedFiles);
   if (openChanges !== "" && (shownCounts[outcome] === 0 || outcome === "outOfScope"))
     return createNote("verdict", appendVerdict(openChanges, plans), { outcome: "notChecked" });
   // The most urgent count is the label, which a narrow view cuts off last.

@@ -31,6 +31,11 @@ const chart = {
   "chart/values.yaml": '{"dns": "None"}\n',
   "chart/templates/settings.yaml": settings("a"),
 };
+const umbrella = {
+  ...chart,
+  "chart/Chart.yaml": `${chart["chart/Chart.yaml"]}dependencies: [{name: db, version: 1.0.0, repository: "https://charts.example.com"}]\n`,
+};
+const underArgo = { "argo/shop.yaml": toYaml(application("shop", "chart")) };
 const release = { ".field-ownership.yaml": "paths: [{path: chart/, release: shop, namespace: shop}]\n" };
 
 function prepare(before: Files, change: Change) {
@@ -64,12 +69,18 @@ describe("a changed file", () => {
     "apps/db/kustomization.yaml": "resources: [claim.yaml]\n",
     "apps/db/claim.yaml": claim,
   };
+  const pod = (namespace: string, argument: string): Files => {
+    const spec = `spec: {hostNetwork: true, containers: [{name: a, image: a, args: [${argument}]}]}`;
+    return { "nodes/proxy.yaml": manifest("Pod", "proxy", spec, "v1", `, namespace: ${namespace}`) };
+  };
 
   test.each<[string, Files, Change, string[]]>([
     ["is shown", apps, { "apps/web/settings.yaml": settings("b") }, ["apps/web/settings.yaml changed: shown", "update ConfigMap settings"]],
     ["has no effect", apps, { "apps/web/settings.yaml": `${settings("a")}\n` }, ["apps/web/settings.yaml changed: noEffect"]],
     ["is read by no unit", apps, { "envs/production.yaml": "replicas: 0\n" }, ["envs/production.yaml added: unread"]],
     ["is a test's input", apps, { "apps/web/tests/a.yaml": settings("a", "test") }, ["apps/web/tests/a.yaml added: unread"]],
+    ["is a static Pod", pod("kube-system", "a"), pod("kube-system", "b"), ["nodes/proxy.yaml changed: unread"]],
+    ["is another Pod", pod("shop", "a"), pod("shop", "b"), ["nodes/proxy.yaml changed: shown", "fail Pod proxy"]],
     [
       "lies in a chart that does not read it",
       { ...chart, ...release, "chart/envs/prod.yaml": "a: 1\n" },
@@ -124,6 +135,93 @@ describe("a changed file", () => {
     expect([(await run("--strict")).code, (await run("--strict --out-of-scope unknown-applier")).code]).toEqual([1, 0]);
   });
 
+  test.each<[string, Files, string[]]>([
+    ["a chart without a release", chart, []],
+    ["a chart that lacks a dependency", { ...umbrella, ...underArgo }, []],
+    [
+      "a chart that reads its own files",
+      { ...chart, "chart/templates/_help.tpl": '{{ define "help" }}{{ .Files.Get "README.md" }}{{ end }}' },
+      ["chart/README.md changed: notChecked"],
+    ],
+    [
+      "a kustomization that includes it",
+      { "chart/kustomization.yaml": "configMapGenerator: [{name: help, files: [README.md], options: {disableNameSuffixHash: true}}]\n" },
+      ["chart/README.md changed: shown", "update ConfigMap help"],
+    ],
+  ])("that is the documentation of %s", async (_, files, lines) => {
+    const { describe, getComment } = prepare({ ...files, "chart/README.md": "Old\n" }, { "chart/README.md": "New\n" });
+    expect(await describe()).toEqual(lines);
+    if (lines.length === 0) expect(await getComment()).toContain("empty plan");
+  });
+
+  describe("beside an encrypted Secret", () => {
+    const secret = (letter: string): string =>
+      manifest("Secret", "login", `stringData: {word: "ENC[AES256_GCM,data:${letter},type:str]"}\nsops: {mac: "ENC[AES256_GCM,data:m]"}`);
+    const before = {
+      "cluster/apps.yaml": toYaml(fluxKustomization("apps", "./apps", { decryption: { provider: "sops" } })),
+      "apps/kustomization.yaml": "namespace: shop\nresources: [a.yaml, secret.yaml]\nconfigMapGenerator: [{name: env, envs: [a.env]}]\n",
+      "apps/a.yaml": settings("a"),
+      "apps/a.env": "LEVEL=info\n",
+      "apps/secret.yaml": secret("a"),
+    };
+
+    test("is named if it is out of scope, and passes --strict", async () => {
+      const { code, stdout } = await prepare(before, { "apps/secret.yaml": secret("b") }).run(
+        "-o markdown --strict --out-of-scope encrypted",
+      );
+      expect(code).toBe(0);
+      expect(stdout).toMatch(/^### Apply plan: .*; 1 changed file out of scope\n/);
+      expect(stdout).toContain("apps/secret.yaml (changed; edits Secret shop/login)");
+      expect(stdout).toContain("+stringData.word: (changed)");
+      expect(stdout).not.toContain("empty plan");
+    });
+
+    test("is out of scope although another file's change is shown", async () => {
+      const { describe } = prepare(before, { "apps/secret.yaml": secret("b"), "apps/a.yaml": settings("b") });
+      expect(await describe("-o json --out-of-scope encrypted")).toEqual([
+        "apps/a.yaml changed: shown",
+        "apps/secret.yaml changed: outOfScope",
+        "update ConfigMap settings",
+      ]);
+    });
+
+    test("has no effect if only its comment changes", async () =>
+      expect(await prepare(before, { "apps/a.yaml": `# Note\n${settings("a")}` }).getComment()).toMatch(/^### No changes: /));
+
+    test("shows the deletion of a generated object's predecessor", async () => {
+      const comment = await prepare(before, { "apps/a.env": "LEVEL=debug\n" }).getComment();
+      expect(comment).toMatch(/^### Apply plan: 1 to create, 1 to delete.*- {2}LEVEL: info\n\+ {2}LEVEL: debug/s);
+    });
+  });
+
+  describe("of an Application with a missing chart and with manifests", () => {
+    const { spec, ...rest } = application("shop", "");
+    const sources = [
+      { repoURL: "https://charts.example.com", chart: "web", targetRevision: "1.0.0", helm: { valueFiles: ["$own/web/values.yaml"] } },
+      { repoURL: repositoryUrl, ref: "own" },
+      { repoURL: repositoryUrl, path: "web/manifests" },
+    ];
+    const before = {
+      "argo/shop.yaml": toYaml({ ...rest, spec: { ...(spec as object), source: undefined, sources } }),
+      "web/values.yaml": "replicas: 1\n",
+      "web/manifests/a.yaml": settings("a"),
+      "web/manifests/login.yaml": manifest("ExternalSecret", "login", "spec: {data: [{secretKey: a}]}", "external-secrets.io/v1"),
+    };
+    const edit = { "web/manifests/a.yaml": settings("b") };
+
+    test("leaves one line for the gaps that it does not touch", async () => {
+      const comment = await prepare(before, edit).getComment();
+      expect(comment).toContain("Untouched, and not checked in the base either: 3 (no-live-object, not-fetched, unknown-input)");
+      expect(comment).not.toContain("--fetch");
+    });
+
+    test("is not checked if it holds the chart's values, whatever else is shown", async () => {
+      const { describe, getComment } = prepare(before, { ...edit, "web/values.yaml": "replicas: 2\n" });
+      expect(await describe()).toContain("web/values.yaml changed: notChecked");
+      expect(await getComment()).toContain("--fetch=charts.example.com");
+    });
+  });
+
   test("is listed against a cluster too, by one shard, and only within the inputs", async () => {
     const { describe } = prepare(apps, { "apps/notes.yaml": "a: 1\n", "other/notes.yaml": "a: 1\n" });
     const shares = [await describe("-o json --shard 1/2", "-R -f apps"), await describe("-o json --shard 2/2", "-R -f apps")];
@@ -162,7 +260,7 @@ describe("an object whose rendering differs", () => {
 
   test.each<[string, Files]>([
     ["Helm", release],
-    ["Argo CD", { "argo/shop.yaml": toYaml(application("shop", "chart")) }],
+    ["Argo CD", underArgo],
   ])("is counted if it is a hook of %s", async (_, deployer) => {
     const withHook = { ...chart, ...deployer, "chart/templates/migrate.yaml": hook("check") };
     const edited = await prepare(withHook, { "chart/templates/migrate.yaml": hook("drop-tables") }).getComment();
@@ -255,6 +353,29 @@ describe("an object whose rendering is equal", () => {
 
   test("does not hide the edit of the other definition", async () =>
     expect(await prepare(twice, { "k8s/a.yaml": settings("two") }).getComment()).toContain("-  mode: one\n+  mode: two"));
+
+  test.each<[string, Files]>([
+    ["Argo CD", underArgo],
+    ["Helm", release],
+  ])("is not applied by %s because it lies in a chart that cannot be rendered", async (_, deployer) => {
+    const before = { ...umbrella, ...deployer, "chart/setup/account.yaml": manifest("ServiceAccount", "setup", "") };
+    expect(await prepare(before, { "chart/values.yaml": "replicas: 2\n" }).describe()).toEqual(["chart/values.yaml changed: notChecked"]);
+  });
+
+  test.each<[string, Files]>([
+    ["Argo CD", { "argo/shop.yaml": toYaml(application("shop", "apps")) }],
+    ["Flux", underFlux],
+  ])("is not updated by %s because its kustomization cannot be built", async (_, deployer) => {
+    const before = {
+      ...deployer,
+      ".gitmodules": '[submodule "base"]\n\tpath = base\n\turl = https://git.example.com/acme/base.git\n',
+      "apps/kustomization.yaml": "namespace: shop\nlabels: [{pairs: {team: a}}]\nresources: [../base/web, a.yaml, other.yaml]\n",
+      "apps/a.yaml": settings("a"),
+      "apps/other.yaml": settings("a", "other"),
+    };
+    const lines = await prepare(before, { "apps/other.yaml": settings("b", "other") }).describe();
+    expect(lines.filter((line) => !line.includes("other"))).toEqual([]);
+  });
 
   test("is not created because its chart moves", async () => {
     const moved = Object.entries({ ...chart, ...release }).map(([name, text]) =>

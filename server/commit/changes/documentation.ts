@@ -1,0 +1,37 @@
+/** Tells which changed files are only documentation, so that they do not count as inputs of a unit that cannot be rendered. */
+import path from "node:path";
+import { getOrCompute } from "../../../shared/fieldpath/collections.ts";
+import { hasDocumentationName } from "../../io/files/deploymentInputs.ts";
+import { findMatchingFiles, isWithin, listFolderAndAncestors } from "../../io/files/findFiles.ts";
+import { pathExists, readTextWithin } from "../../io/files/git/repository.ts";
+import { getRepositoryRelativeName } from "../../repository/deployers/applyUnit.ts";
+import { listIncludingFolders, type Sides } from "./changedInputs.ts";
+
+/** Leaves out a file that a kustomization includes, and one of a chart that reads its own files. */
+export async function findChangedDocumentation(sides: Sides): Promise<ReadonlySet<string>> {
+  const { root, changedFiles } = sides.revision;
+  const verdictsByFolder = new Map<string, Promise<boolean>>();
+
+  async function isChartThatReadsFiles(folder: string): Promise<boolean> {
+    if (!(await pathExists(path.join(folder, "Chart.yaml")))) return false;
+    let hasUnreadFile = false;
+    const scope = { globs: ["templates/**", "values*.yaml"], roots: [folder], allowedRoots: [root] };
+    const sources = await findMatchingFiles(scope, () => {
+      hasUnreadFile = true;
+    });
+    for (const source of sources) {
+      const text = await readTextWithin(source, root).catch(() => undefined);
+      if (text === undefined || text.includes(".Files")) return true;
+    }
+    return hasUnreadFile;
+  }
+
+  const documentation = new Set<string>();
+  for (const file of changedFiles) {
+    if (!hasDocumentationName(getRepositoryRelativeName(file, [root])) || listIncludingFolders(sides, file).length > 0) continue;
+    const folders = listFolderAndAncestors(path.dirname(file)).filter((folder) => isWithin(folder, root));
+    const verdicts = folders.map((folder) => getOrCompute(verdictsByFolder, folder, () => isChartThatReadsFiles(folder)));
+    if (!(await Promise.all(verdicts)).includes(true)) documentation.add(file);
+  }
+  return documentation;
+}
