@@ -162,6 +162,16 @@ test("a deleted folder that no deployer of the repository applies is listed with
   );
 });
 
+test("a change that is out of scope is still a change", async () => {
+  const files = {
+    ".field-ownership.yaml": "paths: [{path: db/, outOfScope: [unknown-applier]}]\n",
+    "db/settings.yaml": printObjects(configMap("db")),
+  };
+  const { remove, viewWith } = await start({}, { ...applications, ...files });
+  await remove("db");
+  expect(await viewWith("1 changed file out of scope")).not.toContain("No object changes");
+});
+
 test("an object that kubectl leaves behind is a change", async () => {
   const { type, viewWith } = await start({}, { "plain/all.yaml": printObjects(configMap("a"), configMap("b")) });
   await type("plain/all.yaml", printObjects(configMap("a"), configMap("b")), printObjects(configMap("a")));
