@@ -215,7 +215,7 @@ test.skipIf(isShortRun)("the workflow without credentials plans a fork's chart b
   const variables = { ...github.variables, GITHUB_SHA: getHead(), GITHUB_EVENT_NAME: "pull_request", GITHUB_EVENT_PATH: "" };
   const { code, stdout, summary } = await runWorkflow({ ...github, variables }, {}, steps, { base, token: "fork" });
   expect(summary).toMatch(
-    /^### Apply plan: 2 to update, 1 unchanged, 1 out of scope \(encrypted\)\n.*the target of this merge.*\+ {2}release: v1.1.0/s,
+    /^### Apply plan: 2 to update, 1 unchanged, 1 out of scope \(encrypted\); 1 changed file out of scope\n.*the target of this merge.*\+ {2}release: v1.1.0/s,
   );
   expect([code, github.comments, stdout]).toEqual([0, [], expect.stringContaining("::warning::The comment was not posted")]);
 });

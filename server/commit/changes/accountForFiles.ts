@@ -146,7 +146,9 @@ function judgeByPlan({ head, revision }: Sides, plan: Plan, file: string, listOb
   if (changedKeys.length > 0 && changedKeys.every(isAmongShown)) return { status: "shown" };
   const name = getRepositoryRelativeName(file, [revision.root]);
   const isUnrenderedInput = plan.inputChanges?.some((change) => change.name === name && change.before !== change.after);
-  if (ownVerdict !== undefined || isUnrenderedInput) return verdict;
+  // A gap of the whole unit is placed in its Chart.yaml or kustomization, and is not about that file.
+  const isAboutFile = ownVerdict !== undefined && !["chart", "kustomization", "rules"].includes(head.files.getRole(file).kind);
+  if (isAboutFile || isUnrenderedInput) return verdict;
   // An accepted gap is in every plan of its unit, so it stands for another file's change only if nothing else can.
   const isAccepted = verdict.status === "outOfScope";
   if (shownKeys.length > 0) return isAccepted || changedKeys.length === 0 ? { status: "shown" } : verdict;
