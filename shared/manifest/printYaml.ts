@@ -44,6 +44,29 @@ export function printYamlWithLibrary(value: Value, layout: YamlLayout): string {
   return new Document(value, createDocumentOptions(longestBesideKey)).toString({ ...printOptions, ...style });
 }
 
+/** Chooses the style of single nodes before they are printed. */
+export interface YamlStyler {
+  /** Whether a flow map is printed as `{ a: b }`. */
+  readonly padsFlowCollections: boolean;
+  /** Changes the nodes of the `yaml` package in place. */
+  restyle(root: unknown): void;
+}
+
+/** Like `printYaml`, in the style that `styler` chooses. */
+export function printStyledYaml(value: Value, { indent, indentSeq }: YamlLayout, styler: YamlStyler): string {
+  const document = new Document(value, createDocumentOptions());
+  styler.restyle(document.contents);
+  return document.toString({ ...printOptions, indent, indentSeq, flowCollectionPadding: styler.padsFlowCollections });
+}
+
+/** Like `printFlowStyleYaml`, for an item of the list that `styler` is for. */
+export function printStyledFlowItem(item: Value, styler: YamlStyler): string {
+  const document = new Document([item], createDocumentOptions());
+  styler.restyle(document.contents);
+  const listText = document.toString({ ...printOptions, collectionStyle: "flow", flowCollectionPadding: styler.padsFlowCollections });
+  return listText.slice(1, -2).trim();
+}
+
 const maxFastPathStringLength = 200;
 const maxCachedScalars = 5_000;
 

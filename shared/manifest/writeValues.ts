@@ -18,8 +18,17 @@ import { endOfLine, startOfLine } from "./lineIndex.ts";
 import { findFieldLocations, nodeAt, scalarAt } from "./locate.ts";
 import { addMissingParents } from "./missingParents.ts";
 import type { ManifestObject, TextEdit } from "./model.ts";
+import { followItemsOf } from "./neighbourStyle.ts";
 import { parseDocument } from "./parseDocument.ts";
-import { isJsonText, printFlowStyleEntry, printFlowStyleYaml, printYaml, type YamlLayout } from "./printYaml.ts";
+import {
+  isJsonText,
+  printFlowStyleEntry,
+  printFlowStyleYaml,
+  printStyledFlowItem,
+  printStyledYaml,
+  printYaml,
+  type YamlLayout,
+} from "./printYaml.ts";
 
 /** A value to write at a field path. */
 export interface FieldValueWrite {
@@ -107,19 +116,29 @@ export function buildAppendEntryEdit(source: YamlSource, parent: CollectionNode,
     (parent.kind === "map") !== (lastElement.kind === "field")
   )
     return undefined;
+  const name = lastElement.kind === "field" ? lastElement.name : "";
   if (parent.flow) {
     const insertOffset = lastEntry.commaOffset === undefined ? lastEntry.value.end : lastEntry.commaOffset;
     const linePrefix = text.slice(startOfLine(text, lastEntry.start), lastEntry.start);
     const separator = linePrefix.trim() === "" ? `,${detectNewline(text)}${linePrefix}` : ", ";
-    return {
-      range: { start: insertOffset, end: insertOffset },
-      newText: `${separator}${printFlowOrJson(text, lastElement.kind === "field" ? lastElement.name : undefined, value)}`,
-    };
+    const entryText = parent.kind === "list" ? printFlowItem(text, parent, value) : printFlowOrJson(text, name, value);
+    return { range: { start: insertOffset, end: insertOffset }, newText: `${separator}${entryText}` };
   }
   const at = endOfLine(text, lastEntry.value.end);
-  const entry = lastElement.kind === "field" ? new Map([[lastElement.name, value]]) : [value];
   const indent = firstEntry.start - startOfLine(text, firstEntry.start);
-  return { range: { start: at, end: at }, newText: `${detectNewline(text)}${printIndentedBlock(source, entry, indent)}` };
+  const lines =
+    parent.kind === "list" ? printBlockItem(source, parent, value, indent) : printIndentedBlock(source, new Map([[name, value]]), indent);
+  return { range: { start: at, end: at }, newText: `${detectNewline(text)}${lines}` };
+}
+
+/** Prints a new item of a flow list in the style of its neighbours. */
+function printFlowItem(text: string, list: ListNode, item: Value): string {
+  return isJsonText(text) ? printJson(item) : printStyledFlowItem(item, followItemsOf(text, list));
+}
+
+/** Prints a new item of a block list in the style of its neighbours, with its dash. */
+function printBlockItem({ text, root }: YamlSource, list: ListNode, item: Value, indent: number): string {
+  return indentLines(text, printStyledYaml([item], detectYamlIndentation(text, root), followItemsOf(text, list)), indent);
 }
 
 export function printFlowOrJson(text: string, name: string | undefined, value: Value): string {
@@ -134,7 +153,11 @@ export interface YamlSource {
 
 /** Prints a block at the given indentation, with the document's layout and line endings but no final newline. */
 export function printIndentedBlock({ text, root }: YamlSource, value: Value, indent: number): string {
-  const lines = printYaml(value, detectYamlIndentation(text, root)).replace(/\n$/, "").split("\n");
+  return indentLines(text, printYaml(value, detectYamlIndentation(text, root)), indent);
+}
+
+function indentLines(text: string, block: string, indent: number): string {
+  const lines = block.replace(/\n$/, "").split("\n");
   return lines.map((line) => (line === "" ? line : " ".repeat(indent) + line)).join(detectNewline(text));
 }
 
@@ -194,7 +217,7 @@ function rewriteFlowList(text: string, list: ListNode, items: ValueList): TextEd
   if (firstEntry === undefined || lastEntry === undefined || /(^|\s)#/.test(text.slice(list.start, list.end))) return undefined;
   const separator = secondEntry === undefined ? ", " : text.slice(firstEntry.value.end, secondEntry.start);
   const getText = (entry: CollectionEntry): string => text.slice(entry.start, entry.value.end);
-  const newText = reuseOrPrintItemTexts(list, items, getText, (item) => printFlowOrJson(text, undefined, item)).join(
+  const newText = reuseOrPrintItemTexts(list, items, getText, (item) => printFlowItem(text, list, item)).join(
     /^\s*,\s*$/.test(separator) ? separator : ", ",
   );
   return { range: { start: firstEntry.start, end: lastEntry.value.end }, newText };
@@ -215,7 +238,7 @@ function rewriteBlockList(source: YamlSource, list: ListNode, items: ValueList):
     end = entryEnd;
   }
   const getText = (entry: CollectionEntry): string => textsByEntry.get(entry) ?? "";
-  const lines = reuseOrPrintItemTexts(list, items, getText, (item) => printIndentedBlock(source, [item], indent)).join(newline);
+  const lines = reuseOrPrintItemTexts(list, items, getText, (item) => printBlockItem(source, list, item, indent)).join(newline);
   return { range: { start, end }, newText: text.slice(start, end).endsWith("\n") ? `${lines}${newline}` : lines };
 }
 

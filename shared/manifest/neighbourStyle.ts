@@ -1,0 +1,83 @@
+/** Makes a new list item look like the items around it: their flow or block style, their key order and their quotes. */
+import { isMap, isScalar, isSeq, Scalar } from "yaml";
+import { groupBy } from "../fieldpath/collections.ts";
+import type { CollectionNode, ListNode, YamlNode } from "../yaml/node.ts";
+import { printFlowStyleYaml, type YamlStyler } from "./printYaml.ts";
+
+/** A few items show the style of a list, however long it is. */
+const maxNeighbours = 20;
+
+/** Returns the styler for a list of new items that join `list`. */
+export function followItemsOf(text: string, list: ListNode): YamlStyler {
+  const neighbours = listLastItems([list]);
+  return {
+    padsFlowCollections: neighbours.some((node) => startsWithPadding(text, node)),
+    restyle(root) {
+      for (const item of isSeq(root) ? root.items : []) restyleLike(item, neighbours);
+    },
+  };
+}
+
+/** The last items of the lists, the very last one first. */
+function listLastItems(lists: readonly CollectionNode[]): readonly YamlNode[] {
+  return lists
+    .flatMap(({ entries }) => entries.slice(-maxNeighbours).toReversed())
+    .slice(0, maxNeighbours)
+    .map(({ value }) => value);
+}
+
+/** Whether the node's first flow map is written as `{ a: b }`. */
+function startsWithPadding(text: string, node: YamlNode): boolean {
+  if (!("entries" in node)) return false;
+  return node.kind === "map" && node.flow ? text[node.start + 1] === " " : node.entries.some(({ value }) => startsWithPadding(text, value));
+}
+
+/** `node` is a node of the `yaml` package. `models` are the neighbours' nodes at the same place, the nearest first. */
+function restyleLike(node: unknown, models: readonly YamlNode[]): void {
+  if (isScalar(node)) quoteLike(node, models);
+  if (!isMap(node) && !isSeq(node)) return;
+  const kind = isMap(node) ? "map" : "list";
+  // An empty collection can only be written in flow style, so it shows no preference.
+  const collections = models.filter(
+    (model): model is CollectionNode => model.kind === kind && "entries" in model && model.entries.length > 0,
+  );
+  if (collections[0]?.flow) node.flow = true;
+  if (isSeq(node)) {
+    for (const item of node.items) restyleLike(item, listLastItems(collections));
+    return;
+  }
+  const getName = ({ key }: { readonly key: unknown }): string => String(isScalar(key) ? key.value : key);
+  const order = orderKeys(
+    node.items.map(getName),
+    collections.map(({ entries }) => entries.map(({ name = "" }) => name)),
+  );
+  node.items.sort((a, b) => (order.get(getName(a)) ?? 0) - (order.get(getName(b)) ?? 0));
+  const modelEntries = groupBy(
+    collections.flatMap(({ entries }) => entries),
+    ({ name }) => name,
+  );
+  for (const pair of node.items)
+    restyleLike(
+      pair.value,
+      (modelEntries.get(getName(pair)) ?? []).map(({ value }) => value),
+    );
+}
+
+/** Quotes a string if the nearest neighbour that had the choice is quoted. */
+function quoteLike(node: Scalar, models: readonly YamlNode[]): void {
+  if (typeof node.value !== "string" || node.value.includes("\n")) return;
+  const model = models.find((other) => other.kind === "scalar" && printFlowStyleYaml(other.text) === other.text);
+  if (model?.kind !== "scalar") return;
+  if (model.style === "double") node.type = Scalar.QUOTE_DOUBLE;
+  if (model.style === "single") node.type = Scalar.QUOTE_SINGLE;
+}
+
+/** Gives each key its position. The neighbour that shares the most keys decides, and the keys that it lacks come last. */
+function orderKeys(keys: readonly string[], neighbours: readonly (readonly string[])[]): ReadonlyMap<string, number> {
+  const ownKeys = new Set(keys);
+  const [sharedKeys = []] = neighbours.map((names) => names.filter((name) => ownKeys.has(name))).sort((a, b) => b.length - a.length);
+  const isShared = new Set(sharedKeys);
+  // Keys that already agree with the neighbour keep their places, which may be those of the API type.
+  const agrees = sharedKeys.length > 1 && keys.filter((key) => isShared.has(key)).every((key, index) => key === sharedKeys[index]);
+  return new Map([...new Set(agrees ? keys : [...sharedKeys, ...keys])].map((key, index) => [key, index]));
+}
