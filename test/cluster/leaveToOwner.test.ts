@@ -227,7 +227,7 @@ const setups: readonly Setup[] = [
     files: { ...chart(guardedDeployment, furtherObject), ...release("web/**") },
     ...{ opened: "web/values.yaml", deploy: byHelm("web"), inputs: "--helm web --release web" },
     title: "Leave replicas to the autoscaler: edit the template",
-    edited: { "web/templates/web.yaml": "spec:\n  selector:" },
+    edited: { "web/templates/web.yaml": "spec:\n  selector:", "web/values.yaml": "autoscaling:" },
   },
   {
     name: "chart-two-files",

@@ -155,7 +155,7 @@ test("Helm 3 resets the count once, so its fix says so and is not ticked", async
   vi.stubEnv("PATH", pathWithHelm());
   const { root, fixes, listUnowned } = await open(chartFiles(template, "helm3"), "shop/templates/web.yaml");
   expect(fixes[0]).toMatchObject({ title: expect.stringContaining("(1 at first)"), isPreferred: false });
-  expect(readEditedTexts(root, fixes[0])).toEqual({ "shop/templates/web.yaml": withoutReplicas });
+  expect(readEditedTexts(root, fixes[0])).toEqual({ "shop/templates/web.yaml": withoutReplicas, "shop/values.yaml": '{"dns": "None"}\n' });
   expect(await listUnowned()).toMatchObject({
     edits: [],
     fields: [{ state: "unticked", reason: expect.stringContaining("resets it to 1 once") }],

@@ -1,5 +1,6 @@
 /** Proposes edits that stop a chart from printing a field. Invariant: no file of a fetched or packed chart is edited. */
 import path from "node:path";
+import { removeValueFromYamlText } from "../../../../../shared/manifest/keyPaths.ts";
 import { endOfLine, findNextLineStart, startOfLine } from "../../../../../shared/manifest/lineIndex.ts";
 import type { Range } from "../../../../../shared/manifest/model.ts";
 import { setValueInYamlText } from "../../../../../shared/manifest/setValue.ts";
@@ -32,6 +33,17 @@ export function listValueEdits(field: RenderedField, release: Release): readonly
       const texts = setChartValue(field, new Map(), location, keys, value);
       return texts === undefined ? [] : [{ ...candidate, instruction: `set ${chartValue} in ${path.basename(location.file)}`, texts }];
     });
+}
+
+/** Deletes the field's own value, which is enough if a template copies its map and no other file sets it. */
+export function listValueRemovals(field: RenderedField, release: Release): readonly CandidateEdit[] {
+  const { unit, source, name } = field;
+  const [keys, location] = [source?.chartValue?.path, locateReleaseValues(unit, release)];
+  if (location === undefined || keys?.at(-1) !== name || source?.file !== location.file) return [];
+  const { file, offset } = location;
+  const texts = editFile(unit, new Map(), file, (text) => removeValueFromYamlText(text, offset, [...location.keys, ...keys]));
+  const instruction = `remove ${keys.join(".")} from ${path.basename(file)}`;
+  return texts === undefined ? [] : [{ titles: listLeaveTitles(field, "remove its value"), instruction, texts }];
 }
 
 /** Lists the chart's switches for the field, those next to the field's own value first: a chart may have many workloads. */

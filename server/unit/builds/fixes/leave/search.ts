@@ -17,8 +17,9 @@ import type { RenderedUnit } from "../../../../repository/catalog/renderings.ts"
 import { resolveApplyPolicy } from "../../../../repository/deployers/policy.ts";
 import { findFieldSource, type RenderedObject } from "../../../../repository/render/model.ts";
 import type { CandidateEdit, RenderedField, TextsByPath } from "./candidate.ts";
-import { listInstallOnlyEdits, listTemplateEdits, listValueEdits } from "./chartEdits.ts";
+import { listInstallOnlyEdits, listTemplateEdits, listValueEdits, listValueRemovals } from "./chartEdits.ts";
 import { addToController, findFieldHandover, hasAdditions, listControllerEdits } from "./controllerEdits.ts";
+import { removeDeadValues } from "./deadValues.ts";
 import { listOverlayEdits } from "./overlayEdits.ts";
 
 export interface SearchRequest extends Pick<RenderedField, "snapshot" | "path" | "ownerNames"> {
@@ -69,13 +70,30 @@ export async function searchLeavingEdit(knownUnit: RenderedUnit, request: Search
     if (hasNewProblem(unit, edited) || !hasAdditions(unit, edited, additions)) continue;
     if (keepsField ? !isIgnoredByDeployer(field, edited) : !lacksField(field, edited)) continue;
     const changedObject = findOtherChange(field, edited, keepsField === true, request.samePaths);
-    if (changedObject === undefined) return candidate;
+    if (changedObject === undefined)
+      return keepsField || helmFlag !== undefined ? candidate : withoutDeadValues(knownUnit, field, candidate, edited, earlierTexts);
     if (chartValue !== undefined) sideEffectReason ??= `the chart value ${chartValue} removes it, but also changes ${changedObject}`;
   }
   const isChart = unit.release !== undefined;
   const defaultReason = isChart ? "no value of the chart is known to remove it" : "no edit was found that removes it and nothing else";
   const chartReason = isChart && isWebhookFailurePolicy(field.snapshot, field.path) ? ", so the chart must render it on install only" : "";
   return { reason: request.reasonToKeep ?? sideEffectReason ?? defaultReason + chartReason };
+}
+
+/** `edited` is the unit as rendered with the edit. */
+async function withoutDeadValues(
+  knownUnit: RenderedUnit,
+  field: RenderedField,
+  edit: FoundEdit,
+  edited: RenderedUnit,
+  earlierTexts: TextsByPath,
+): Promise<FoundEdit> {
+  const listValues = ({ rendering }: RenderedUnit): Value => rendering.objects.map(({ value }) => value);
+  const texts = await removeDeadValues(field, edit.texts, async (trialTexts) => {
+    const trial = await knownUnit.renderEdited({ texts: new Map([...earlierTexts, ...trialTexts]), trace: "objects" });
+    return !hasNewProblem(edited, trial) && equalValues(listValues(edited), listValues(trial));
+  });
+  return { ...edit, texts };
 }
 
 function findRenderedField(unit: RenderedUnit, { snapshot, path, ownerNames }: SearchRequest): RenderedField | undefined {
@@ -97,7 +115,13 @@ function listCandidates(field: RenderedField, { reasonToKeep }: SearchRequest): 
   const removals =
     release === undefined
       ? [...listOverlayEdits(field), ...patchEdits]
-      : [...installOnlyEdits, ...listValueEdits(field, release), ...patchEdits, ...listTemplateEdits(field, release)];
+      : [
+          ...installOnlyEdits,
+          ...listValueRemovals(field, release),
+          ...listValueEdits(field, release),
+          ...patchEdits,
+          ...listTemplateEdits(field, release),
+        ];
   return [
     ...removals.flatMap((removal) => addToController(field.unit, removal, "a driftDetection.ignore rule", withRemoval)),
     ...ignoreEdits,
