@@ -6,23 +6,33 @@
 import * as vscode from "vscode";
 import {
   removeUnownedFieldsCommand,
+  type UnitChoice,
   type UnownedFieldsPreview,
   type UnownedFieldsScope,
   unownedFieldsRequest,
+  type VerdictAfterEdits,
 } from "../../shared/protocol/fixes.ts";
 import { getParamsAtCursor } from "../documents.ts";
 import type { FeatureHost } from "../feature.ts";
 import { escapeUiText, notify, promptToOpenManifest } from "../plainText.ts";
 import { type FixPreview, registerFixPreviews } from "./fixPreview.ts";
-import { buildFieldItems, type UnownedFieldItem } from "./unownedTree.ts";
+import { buildFieldItems, listTickedIds, type UnownedFieldItem } from "./unownedTree.ts";
 
 const viewId = "fieldOwnership.unownedFields";
 /** package.json shows the view while this context key is set. */
 const contextKey = "fieldOwnership.choosesFields";
+const symbolsByOutcome: Readonly<Record<VerdictAfterEdits["outcome"], string>> = {
+  succeeds: "✓",
+  losesData: "⚠",
+  fails: "✗",
+  notChecked: "?",
+};
 
 interface FieldRemovalSelection {
   readonly scope: UnownedFieldsScope;
-  readonly checkedFieldIds: Set<string>;
+  checkedFieldIds: Set<string>;
+  /** Counts the user's ticks, so that the answer to an earlier one does not undo a later one. */
+  changeCount: number;
   readonly preview: FixPreview;
 }
 
@@ -40,21 +50,33 @@ export function registerFixCommands(host: FeatureHost): void {
     },
   });
 
-  function showFields({ fields, summary }: UnownedFieldsPreview): void {
-    items = buildFieldItems(fields);
-    view.message = escapeUiText(`${summary} Ctrl/Cmd+Enter removes the ticked fields from the file.`);
+  function showFields(answer: UnownedFieldsPreview): void {
+    const { verdict, summary } = answer;
+    items = buildFieldItems(answer);
+    view.message = escapeUiText(`${symbolsByOutcome[verdict.outcome]} ${verdict.text}. ${summary}`);
     treeChangeEmitter.fire();
+  }
+
+  async function askForUnit(scope: UnownedFieldsScope, choices: readonly UnitChoice[]): Promise<void> {
+    const picked = await vscode.window.showQuickPick(
+      choices.map(({ unit, name, description }) => ({ unit, label: escapeUiText(name), description: escapeUiText(description) })),
+      {
+        title: "Remove Fields I Don't Own",
+        placeHolder: "This file is part of several overlays or releases. Which one do you want to fix?",
+      },
+    );
+    if (picked !== undefined) await startFieldSelection({ ...scope, unit: picked.unit });
   }
 
   async function startFieldSelection(scope: UnownedFieldsScope | undefined): Promise<void> {
     if (scope === undefined) return void promptToOpenManifest();
     const progressOptions = { location: vscode.ProgressLocation.Window, title: "Reading field owners" };
     const answer = await vscode.window.withProgress(progressOptions, () => host.request(unownedFieldsRequest, scope));
-    if ("problem" in answer) return void notify(`${answer.problem}.`);
+    if ("problem" in answer) return answer.choices ? askForUnit(scope, answer.choices) : void notify(`${answer.problem}.`);
     await selection?.preview.close();
     const preview = await openPreview(answer, endFieldSelection);
     if (preview === undefined) return;
-    selection = { scope, preview, checkedFieldIds: new Set(answer.fields.flatMap(({ id, state }) => (state === "ticked" ? [id] : []))) };
+    selection = { scope: { ...scope, unit: answer.unit }, preview, checkedFieldIds: new Set(listTickedIds(answer)), changeCount: 0 };
     showFields(answer);
     await vscode.commands.executeCommand("setContext", contextKey, true);
     await vscode.commands.executeCommand(`${viewId}.focus`);
@@ -69,14 +91,22 @@ export function registerFixCommands(host: FeatureHost): void {
 
   function onCheckboxChange(event: vscode.TreeCheckboxChangeEvent<UnownedFieldItem>): void {
     if (selection === undefined) return;
-    const { scope, checkedFieldIds, preview } = selection;
-    for (const [{ fieldIds }, state] of event.items) {
-      for (const id of fieldIds) checkedFieldIds[state === vscode.TreeItemCheckboxState.Checked ? "add" : "delete"](id);
+    const current = selection;
+    const { scope, checkedFieldIds, preview } = current;
+    for (const [{ fieldIds, excludedIds = [] }, state] of event.items) {
+      const isChecked = state === vscode.TreeItemCheckboxState.Checked;
+      for (const id of fieldIds) checkedFieldIds[isChecked ? "add" : "delete"](id);
+      for (const id of isChecked ? excludedIds : []) checkedFieldIds.delete(id);
     }
+    const changeCount = ++current.changeCount;
+    view.message = "Checking the apply…";
     const refresh = async (): Promise<UnownedFieldsPreview | undefined> => {
       const answer = await host.request(unownedFieldsRequest, { ...scope, ticked: [...checkedFieldIds] });
       if ("problem" in answer) return void notify(`${answer.problem}.`);
-      if (selection?.preview === preview) showFields(answer);
+      if (selection === current && current.changeCount === changeCount) {
+        current.checkedFieldIds = new Set(listTickedIds(answer));
+        showFields(answer);
+      }
       return answer;
     };
     preview.update(refresh).catch(host.logError);

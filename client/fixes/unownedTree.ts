@@ -3,12 +3,14 @@
  * collapsed groups.
  */
 import * as vscode from "vscode";
-import type { UnownedFieldRow } from "../../shared/protocol/fixes.ts";
+import type { UnownedFieldRow, UnownedFieldsPreview } from "../../shared/protocol/fixes.ts";
 import { escapeUiText } from "../plainText.ts";
 
 export interface UnownedFieldItem extends vscode.TreeItem {
   /** The IDs of the fields that this item's checkbox toggles. */
   readonly fieldIds: readonly string[];
+  /** The IDs of the other edits of the same field, which ticking this item unticks. */
+  readonly excludedIds?: readonly string[];
   readonly children: readonly UnownedFieldItem[];
 }
 
@@ -17,14 +19,28 @@ const collapsedGroups = [
   { cause: "default", label: "Defaults that the server fills in again" },
 ] as const;
 
-export function buildFieldItems(fields: readonly UnownedFieldRow[]): readonly UnownedFieldItem[] {
-  const hasSeveralObjects = new Set(fields.map(({ object }) => object)).size > 1;
-  const toItem = (field: UnownedFieldRow): UnownedFieldItem => {
-    const description = escapeUiText([hasSeveralObjects ? field.object : "", field.reason].filter(Boolean).join(" · "));
-    const label = escapeUiText(field.name);
-    const checkboxOrLock =
-      field.state === "locked" ? { iconPath: new vscode.ThemeIcon("lock") } : { checkboxState: toCheckboxState([field]) };
-    return { id: field.id, label, description, tooltip: `${label}\n${description}`, ...checkboxOrLock, fieldIds: [field.id], children: [] };
+type Row = Omit<UnownedFieldRow, "cause">;
+
+export function listTickedIds({ fields, resolutions }: UnownedFieldsPreview): readonly string[] {
+  return [...fields, ...resolutions].flatMap(({ id, state }) => (state === "ticked" ? id : []));
+}
+
+export function buildFieldItems({ fields, resolutions }: UnownedFieldsPreview): readonly UnownedFieldItem[] {
+  const hasSeveralObjects = new Set([...fields, ...resolutions].map(({ object }) => object)).size > 1;
+  const listedFields = new Map(fields.filter(({ reason }) => reason !== "").map((field) => [field.id, field]));
+  const toItem = (row: Row, title: string): UnownedFieldItem => {
+    const description = escapeUiText([hasSeveralObjects ? row.object : "", row.reason].filter(Boolean).join(" · "));
+    const label = escapeUiText(title);
+    const checkboxOrLock = row.state === "locked" ? { iconPath: new vscode.ThemeIcon("lock") } : { checkboxState: toCheckboxState([row]) };
+    return { id: row.id, label, description, tooltip: `${label}\n${description}`, ...checkboxOrLock, fieldIds: [row.id], children: [] };
+  };
+  /** The ways to settle one field stand together, and exclude each other. */
+  const listAlternatives = (fieldId: string): readonly UnownedFieldItem[] => {
+    const field = listedFields.get(fieldId);
+    const removals = field === undefined ? [] : [toItem(field, `Remove ${field.name}`)];
+    const alternatives = [...removals, ...resolutions.filter((row) => row.fieldId === fieldId).map((row) => toItem(row, row.title))];
+    const ids = alternatives.flatMap(({ fieldIds }) => fieldIds);
+    return alternatives.map((item) => ({ ...item, excludedIds: ids.filter((id) => id !== item.id) }));
   };
   const groupItems = collapsedGroups.flatMap(({ cause, label }): readonly UnownedFieldItem[] => {
     const groupFields = fields.filter((field) => field.cause === cause && field.reason === "");
@@ -37,13 +53,14 @@ export function buildFieldItems(fields: readonly UnownedFieldRow[]): readonly Un
         collapsibleState: vscode.TreeItemCollapsibleState.Collapsed,
         checkboxState: toCheckboxState(groupFields),
         fieldIds: groupFields.map(({ id }) => id),
-        children: groupFields.map(toItem),
+        children: groupFields.map((field) => toItem(field, field.name)),
       },
     ];
   });
-  return [...fields.filter(({ reason }) => reason !== "").map(toItem), ...groupItems];
+  const fieldIds = new Set([...listedFields.keys(), ...resolutions.map(({ fieldId }) => fieldId)]);
+  return [...[...fieldIds].flatMap(listAlternatives), ...groupItems];
 }
 
-function toCheckboxState(fields: readonly UnownedFieldRow[]): vscode.TreeItemCheckboxState {
+function toCheckboxState(fields: readonly Row[]): vscode.TreeItemCheckboxState {
   return fields.some(({ state }) => state === "ticked") ? vscode.TreeItemCheckboxState.Checked : vscode.TreeItemCheckboxState.Unchecked;
 }

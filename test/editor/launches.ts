@@ -92,7 +92,7 @@ const withCluster = (suite: string): Launch => ({
     const { folder, url, kubeconfig, kubectlPath, authority } = server;
     const address = JSON.stringify({ folder, url, kubeconfig, kubectlPath, authority });
     return {
-      env: { KUBECONFIG: kubeconfig, EDITOR_TEST_CLUSTER: address },
+      env: { KUBECONFIG: kubeconfig, EDITOR_TEST_CLUSTER: address, KUBECTL_OWNERSHIP_KUBECTL: kubectlPath },
       actions: { ...absence(server), createInEmptyCluster },
       done: () => server.stop(),
     };

@@ -3,7 +3,6 @@
  * a diff, and edits the files with `--write`.
  */
 import { formatCount } from "../../../shared/ownership/words.ts";
-import { describeWhatNewClusterLacks } from "../../checks/fixes/unowned/unownedFields.ts";
 import { countActions, listFindings } from "../../unit/plan/summary.ts";
 import type { FileRewrite } from "../../unit/types/plan.ts";
 import { type CheckOptions, defaultCheckOptions } from "../arguments.ts";
@@ -15,6 +14,7 @@ import { type CliEnvironment, exitCodes, type PlanRun } from "../model.ts";
 import { type PlanRequest, planInputs } from "../planInputs.ts";
 import { printLine, shouldUseColor } from "../printable.ts";
 import { mergeRewrites, printFileRewrite, writeRewrite } from "../rewrites.ts";
+import { describeCommandsToRunFirst, describeUnitOutcomes, describeUnownedFields } from "../unownedNotes.ts";
 
 interface FixOptions extends CheckOptions {
   readonly removesUnownedFields: boolean;
@@ -40,7 +40,7 @@ export const fixCommand: CliCommand<FixOptions> = {
     "Exit codes: 0 done, 1 --keep-live could not keep a value, 2 bad usage or input, 3 no answer or no permission\n(2 and 3 write nothing), 74 a file could not be written.",
   flags: [
     ...sharedFlags.flags,
-    { name: "unowned", description: "remove server-set fields and fields that only other managers own" },
+    { name: "unowned", description: "remove server-set and other managers' fields; keep their items in your lists" },
     {
       name: "keep-live",
       value: "PATH",
@@ -89,7 +89,7 @@ async function runFix(options: FixOptions, environment: CliEnvironment): Promise
     );
   }
   const notes = options.removesUnownedFields
-    ? describeUnownedFields(planRun, rewrites)
+    ? [...describeUnownedFields(planRun, rewrites), ...describeUnitOutcomes(planRun, overlappingRewrites)]
     : keepLivePaths !== undefined
       ? describeKeepLiveOutcomes(outcomes)
       : describeRemainingErrors(planRun, [...rewrites, ...overlappingRewrites]);
@@ -110,36 +110,6 @@ async function runFix(options: FixOptions, environment: CliEnvironment): Promise
 function toPlanRequest({ keepLivePaths, removesUnownedFields }: FixOptions): PlanRequest {
   if (keepLivePaths !== undefined) return { rewrite: { keepLivePaths }, locations: true };
   return removesUnownedFields ? { rewrite: "unowned", locations: true } : { rewrite: "preferred" };
-}
-
-function describeUnownedFields({ getFileName }: PlanRun, rewrites: readonly FileRewrite[]): readonly string[] {
-  return rewrites.flatMap(({ file, fields }) => {
-    const keptFieldNotes = fields
-      .filter(({ state }) => state !== "ticked")
-      .map(({ name, object, reason }) => `kept ${name} of ${object}: ${reason}`);
-    // The diff of a values file hides the values, since any of them may be a secret.
-    const editNotes = fields.flatMap(({ state, name, object, instruction }) =>
-      state === "ticked" && instruction !== undefined ? [`to leave ${name} of ${object} to its owner: ${instruction}`] : [],
-    );
-    return [
-      ...new Set([...editNotes, ...keptFieldNotes]),
-      ...(fields.some(({ state }) => state === "ticked") ? [describeWhatNewClusterLacks(fields)] : []),
-    ].map((line) => `${getFileName(file)}: ${line}`);
-  });
-}
-
-/** These notes come last, since an apply without their commands resets the removed fields. */
-function describeCommandsToRunFirst(rewrites: readonly FileRewrite[]): readonly string[] {
-  const notes = rewrites
-    .flatMap(({ fields }) => fields)
-    .flatMap(({ state, command, name, object }) =>
-      state === "ticked" && command !== undefined
-        ? [
-            `warning: the next apply resets ${name} of ${object} unless you first run this${command.lacksContext ? " against its cluster" : ""}: ${command.line}`,
-          ]
-        : [],
-    );
-  return [...new Set(notes)];
 }
 
 function describeRemainingErrors({ plans }: PlanRun, rewrites: readonly FileRewrite[]): readonly string[] {

@@ -47,6 +47,11 @@ export interface UnitBuilds {
    * still returns all of them.
    */
   openPrerenderedBuild(rendered: RenderedUnit, isWanted: (object: RenderedObject) => boolean): OpenFile;
+  /**
+   * Analyzes a rendering that no open file shows, for as long as `use` runs. Its live objects are read like those of `sourceFile`'s own
+   * builds.
+   */
+  withTemporaryBuild<T>(rendered: RenderedUnit, sourceFile: OpenFile | undefined, use: (build: UnitBuild) => Promise<T>): Promise<T>;
   /** The build whose rendered text is in this file. */
   findBuild(buildFile: OpenFile): UnitBuild | undefined;
   /** Renders the changed units of the open files. Returns whether new builds were added. */
@@ -76,6 +81,8 @@ export function createBuilds(sources: SnapshotDependencies, onBuildUpdated: (fil
   /** The texts of the open source files, cached until a file changes in the editor or on disk. */
   let openTextsByPath: ReadonlyMap<string, string> | undefined;
   let staleBuildFiles: ReadonlySet<OpenFile> = new Set();
+  const temporaryBuilds = new Map<OpenFile, { readonly build: UnitBuild; readonly sourceFiles: readonly OpenFile[] }>();
+  let temporaryBuildCount = 0;
 
   const isSourceFile = (file: OpenFile): boolean => file.path !== undefined && !isBuildFile(file);
   const isUnitInput = (file: OpenFile): boolean => isSourceFile(file) && renderings?.isUnitInput(file.path ?? "", file.role.kind) === true;
@@ -92,8 +99,10 @@ export function createBuilds(sources: SnapshotDependencies, onBuildUpdated: (fil
   }
   const listAllBuilds = (file: OpenFile): readonly UnitBuild[] => listBuilds(listRenderedUnits(file));
   const listSourceFiles = (buildFile: OpenFile): readonly OpenFile[] =>
-    isBuildFile(buildFile) ? openFiles.listAll().filter((file) => listAllBuilds(file).some((build) => build.file === buildFile)) : [];
+    temporaryBuilds.get(buildFile)?.sourceFiles ??
+    (isBuildFile(buildFile) ? openFiles.listAll().filter((file) => listAllBuilds(file).some((build) => build.file === buildFile)) : []);
   const findBuild = (buildFile: OpenFile): UnitBuild | undefined =>
+    temporaryBuilds.get(buildFile)?.build ??
     [prerenderedBuild?.build, ...listSourceFiles(buildFile).flatMap(listAllBuilds)].find((build) => build?.file === buildFile);
 
   const listObjectsInCluster = ({ file, rendering }: UnitBuild): readonly ObjectInCluster[] =>
@@ -195,7 +204,7 @@ export function createBuilds(sources: SnapshotDependencies, onBuildUpdated: (fil
     }
     staleBuildFiles = keptBuildFiles;
     for (const file of openFiles.listAll()) {
-      if (!isBuildFile(file) || currentBuildsByUri.has(file.uri) || staleBuildFiles.has(file)) continue;
+      if (!isBuildFile(file) || currentBuildsByUri.has(file.uri) || staleBuildFiles.has(file) || temporaryBuilds.has(file)) continue;
       buildFiles.remove(file);
       appliers.removeApplierVote(file);
     }
@@ -215,6 +224,19 @@ export function createBuilds(sources: SnapshotDependencies, onBuildUpdated: (fil
       const file = buildFiles.open(`${buildUriPrefix}${completeUnit.unit.id}`, filteredUnit);
       prerenderedBuild = { complete: completeUnit, build: { ...filteredUnit, file, findOpenFileUri } };
       return file;
+    },
+    async withTemporaryBuild(rendered, sourceFile, use) {
+      // As a partial build, it is not taken for a second copy of the unit's objects.
+      const file = buildFiles.open(`${partialBuildUriPrefix}${rendered.unit.id}#temporary-${++temporaryBuildCount}`, rendered);
+      const build = { ...rendered, file, findOpenFileUri };
+      temporaryBuilds.set(file, { build, sourceFiles: sourceFile === undefined ? [] : [sourceFile] });
+      try {
+        return await use(build);
+      } finally {
+        temporaryBuilds.delete(file);
+        buildFiles.remove(file);
+        appliers.removeApplierVote(file);
+      }
     },
     findBuild,
     listDocumentsByPriority(file) {

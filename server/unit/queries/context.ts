@@ -26,6 +26,8 @@ export interface QueriesOptions extends AnalyzedFiles {
    */
   readonly waitUntilReadyWhileTyping: () => Promise<void>;
   readonly isVisible: (file: OpenFile) => boolean;
+  /** Reads what a visible file needs from the cluster, without the usual delay. */
+  readonly flushReads: (file: OpenFile) => Promise<void>;
 }
 
 export interface QueryContext extends QueriesOptions {

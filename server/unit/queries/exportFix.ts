@@ -7,7 +7,7 @@ import type { OpenFile } from "../openFiles/openFile.ts";
 import type { LocatedFinding, LocatedFix } from "../types/session.ts";
 import type { UnownedFieldRemoval } from "../types/unowned.ts";
 import type { QueryContext } from "./context.ts";
-import { fetchPendingLiveObjects, planRemovalInOpenFile } from "./unowned.ts";
+import { planRemovalInOpenFile } from "./unowned.ts";
 
 /** Editors ask for fixes whenever the cursor moves. For a longer export, the command that opens a diff comes first. */
 export const maxExportLength = 300_000;
@@ -24,7 +24,6 @@ export async function addExportFix(
   if (file.text.length > maxExportLength || !findings.some(isInRange)) return fixes;
   // A timestamp in a pod template comes from a generator, not from an export.
   if (!findings.some(({ code, path }) => removeServerSetFields.findingCodes.includes(code) && path.length === 2)) return fixes;
-  await fetchPendingLiveObjects(context, file);
   const removal = await planRemovalInOpenFile(context, file, { keepsManualEdits: true });
   const { isExportedLiveObject, edits, furtherFiles = [], copies, version } = removal;
   const removedFields = removal.fields.filter(({ state }) => state === "ticked");

@@ -27,6 +27,7 @@ import type { QueryContext } from "./context.ts";
 import { isUnitSaved, listFixesInScope } from "./fixes.ts";
 import { addRenderedFixesToObjects } from "./renderedFixes.ts";
 import { planFileRewrites } from "./rewrites.ts";
+import { findSourceFile } from "./sourceFiles.ts";
 import { createFailedDryRunReport } from "./verifications.ts";
 
 /** Like `planOpenFile`, with the details that the options ask for. */
@@ -176,12 +177,10 @@ function planBuildWithDeletions(planContext: PlanContext, build: UnitBuild, opti
 /** Creates the planning context. `isSaved` means that the open texts match the disk, so a fix may be a command that reads the files. */
 export function createPlanContext(context: QueryContext, isSaved = false): PlanContext {
   const { analysis, sources, verifications } = context;
-  const { openFiles } = sources;
   return {
     analysis,
     sources,
-    fileAt: (path, text) =>
-      openFiles.listAll().find((file) => file.path === path && file.text === text) ?? openFiles.createDetached(path, text),
+    fileAt: (path, text) => findSourceFile(context, path, text),
     fixesAt: (file, range, build) =>
       listFixesInScope({ context, file, build }, range, isSaved && !(build && context.builds.isPartial(build.file))),
     getDryRun: verifications.getReport,

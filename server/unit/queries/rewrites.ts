@@ -12,8 +12,8 @@ import { getPlanFileName, type PlanContext } from "../plan/fragment.ts";
 import type { FileRewrite, RewriteKind } from "../types/plan.ts";
 import type { QueryContext } from "./context.ts";
 import { planKeepLiveRewrites } from "./keepLive.ts";
-import { leavePendingFields } from "./leaveUnowned.ts";
-import { planLineRemovals } from "./unowned.ts";
+import type { FixScope } from "./leaveFields.ts";
+import { planUnitRemoval } from "./unowned/unitRemoval.ts";
 
 /** Computes the edits of one `kind` for a unit's source files. `appliedFile` is a plain manifest, or the rendered text of `build`. */
 export async function planFileRewrites(
@@ -23,10 +23,10 @@ export async function planFileRewrites(
   kind: RewriteKind,
 ): Promise<readonly FileRewrite[]> {
   if (typeof kind === "object") return planKeepLiveRewrites(context, appliedFile, build, kind.keepLivePaths);
+  if (kind === "unowned") return planUnownedRewrites({ context, file: appliedFile, build });
   const { analysis, fileAt } = context;
   const isSource = (path: string): boolean => build?.rendering.objects.some((object) => hasFieldSetInFile(object, path)) === true;
   const files = build ? [...build.rendering.files].flatMap(([path, text]) => (isSource(path) ? [fileAt(path, text)] : [])) : [appliedFile];
-  if (kind === "unowned") return planUnownedRewrites(context, build, files);
   const rewrites = files.map((file): FileRewrite => {
     const fixes = build === undefined ? listSafeFixes(analysis, file, true) : listSafeFixesForSourceFile({ analysis, build, file }, true);
     const { edits = [], findings = [] } = mergeFixes(fixes) ?? {};
@@ -36,24 +36,16 @@ export async function planFileRewrites(
   return allRewrites.filter(({ edits }) => edits.length > 0);
 }
 
-/** A field is listed for the file that sets it, and its edits may be in other files. */
-async function planUnownedRewrites(
-  context: QueryContext,
-  build: UnitBuild | undefined,
-  files: readonly OpenFile[],
-): Promise<readonly FileRewrite[]> {
-  const removals = files.map((file) => {
-    const source = { path: getPlanFileName(file), uri: undefined, text: file.text };
-    return { ...planLineRemovals({ context, file, build }, {}), ...source };
+/** A field is listed for the file that sets it, and its edits may be in other files. The last rewrite only carries the unit's outcome. */
+async function planUnownedRewrites(scope: FixScope): Promise<readonly FileRewrite[]> {
+  const { fields, files, resolutions, verdict } = await planUnitRemoval(scope, {});
+  const paths = new Set([...fields.map(({ file }) => file), ...files.map(({ path }) => path)]);
+  const rewrites = [...paths].map((file): FileRewrite => {
+    const { text = scope.build?.rendering.files.get(file) ?? scope.file.text, edits = [] } = files.find(({ path }) => path === file) ?? {};
+    return { file, text, edits, fields: fields.filter((field) => field.file === file), resolved: [] };
   });
-  const pendingFields = removals.flatMap(({ pending }) => pending);
-  const left = await leavePendingFields(context, pendingFields, removals, {});
-  const rewritesByFile = new Map<string, FileRewrite>();
-  for (const { path, text, fields } of removals)
-    rewritesByFile.set(path, { file: path, text, edits: [], fields: fields.map((row) => left.rowsById.get(row.id) ?? row), resolved: [] });
-  for (const { path, text, edits } of left.files)
-    rewritesByFile.set(path, { file: path, text, edits, fields: rewritesByFile.get(path)?.fields ?? [], resolved: [] });
-  return [...rewritesByFile.values()].filter(({ edits, fields }) => edits.length + fields.length > 0);
+  const unowned = verdict && { resolutions, verdict, file: scope.build === undefined ? getPlanFileName(scope.file) : undefined };
+  return unowned === undefined ? rewrites : [...rewrites, { file: "", text: "", edits: [], fields: [], resolved: [], unowned }];
 }
 
 /**

@@ -1,265 +1,139 @@
-/** "Remove Fields I Don't Own" for an open file, whether it is applied as written or is an input of a rendered unit. */
+/** "Remove Fields I Don't Own" for an open file: finds the plain file, overlay or release that is meant, and plans the removal for it. */
 
-import type { FieldPath } from "../../../shared/fieldpath/pathElement.ts";
-import { printPath } from "../../../shared/fieldpath/printPath.ts";
-import { sortEdits } from "../../../shared/manifest/applyEdits.ts";
-import { dropFields, type FieldRemovalResult } from "../../../shared/manifest/dropFields.ts";
-import { findFieldLocations } from "../../../shared/manifest/locate.ts";
-import { type Range, shiftEdits, shiftRange } from "../../../shared/manifest/model.ts";
-import { isManualEdit } from "../../../shared/ownership/roles.ts";
-import type { Snapshot } from "../../../shared/ownership/snapshot.ts";
-import { formatList, formatObjectKey, formatShortFieldPath } from "../../../shared/ownership/words.ts";
-import { keepsWritingField, mayKeepWritingField } from "../../checks/fixes/leaveField.ts";
-import { isExportedFromCluster } from "../../checks/fixes/unowned/candidates.ts";
-import { findUnownedFields, type UnownedField } from "../../checks/fixes/unowned/unownedFields.ts";
-import { findFieldSource } from "../../repository/render/model.ts";
+import { formatList } from "../../../shared/ownership/words.ts";
+import type { UnitChoice } from "../../../shared/protocol/fixes.ts";
 import { joinCommandsToRunFirst } from "../analysis/commandFixes.ts";
+import { listObjects } from "../analysis/fileObjects.ts";
 import type { UnitBuild } from "../builds/builds.ts";
-import { findUnitProblem, listBuilds } from "../builds/fileUnits.ts";
-import { removeFieldsFromSourceFile } from "../builds/fixes/removals.ts";
-import { listOtherUnitsUsing } from "../builds/fixes/sourceFixes.ts";
-import { listDocumentsFromFile } from "../builds/sourceLocations.ts";
-import { findDocumentAt, type LocatedObject, type OpenFile, type YamlDocument } from "../openFiles/openFile.ts";
-import type { LocatedUnownedField, RemoveUnownedFieldsOptions, UnownedFieldRemoval } from "../types/unowned.ts";
+import { findUnitProblem, isOwnUnit, listBuilds } from "../builds/fileUnits.ts";
+import type { LocatedObject, OpenFile } from "../openFiles/openFile.ts";
+import { getPlanFileName } from "../plan/fragment.ts";
+import type { RemoveUnownedFieldsOptions, UnitRemoval, UnownedFieldRemoval } from "../types/unowned.ts";
 import { noObjectHereMessage, type QueryContext } from "./context.ts";
-import type { FixScope } from "./leaveFields.ts";
-import { leavePendingFields, type PendingField } from "./leaveUnowned.ts";
+import { collectUnrenderedTexts, type FixScope } from "./leaveFields.ts";
 import { listFindingsInSameCluster } from "./shownFindings.ts";
+import { planLineRemovals, unparsedMessage } from "./unowned/lineRemovals.ts";
+import { fetchPendingLiveObjects } from "./unowned/liveReads.ts";
+import { listResolutions } from "./unowned/resolutions.ts";
+import { listLineRemovals, planUnitRemoval, removeFields } from "./unowned/unitRemoval.ts";
 
-export async function getUnownedFields(
+export function getUnownedFields(
   context: QueryContext,
   uri: string,
   options: RemoveUnownedFieldsOptions,
 ): Promise<UnownedFieldRemoval | undefined> {
-  // Only a request for the whole file counts as finished typing. Editors send requests for the object at the cursor while the user
-  // still types.
-  const isWholeFile = options.offset === undefined;
-  if (isWholeFile) await context.withFile(uri, undefined, (file) => fetchPendingLiveObjects(context, file));
-  return context.withFile(uri, undefined, (file) => planRemovalInOpenFile(context, file, options), isWholeFile);
+  const plan = options.skipsRendering ? planRemovalInOpenFile : planRemovalInUnit;
+  // Editors send requests for the object at the cursor while the user still types.
+  return context.withFile(uri, undefined, (file) => plan(context, file, options), options.offset === undefined);
 }
 
+/** Plans the removal of only the fields that this file sets, without resolutions or a verdict. */
 export async function planRemovalInOpenFile(
   context: QueryContext,
   file: OpenFile,
   options: RemoveUnownedFieldsOptions,
 ): Promise<UnownedFieldRemoval> {
-  const { text, version, uri, path = uri } = file;
-  const fileBuilds = options.offset === undefined ? listBuildsOfFile(context, file) : [context.findBuildAt(file, options.offset)];
-  const removal = mergeLineRemovals(
-    fileBuilds.map((build, index) =>
-      planLineRemovals({ context, file, build }, { ...options, idPrefix: index > 0 ? `${build?.unit.id} ` : "", isEditor: true }),
-    ),
+  const { offset } = options;
+  const build = offset === undefined ? context.builds.getBuild(file) : context.findBuildAt(file, offset);
+  if (offset === undefined) await fetchPendingLiveObjects(context, build?.file ?? file);
+  const [scope, { text, uri, version }] = [{ context, file, build }, file];
+  const objects = offset === undefined ? undefined : [context.findObjectPositionAt(file, offset)?.object ?? []].flat();
+  const lineRemoval = planLineRemovals(scope, { ...options, objects, includesTemplateLines: true });
+  return toOpenFileRemoval(
+    scope,
+    version,
+    await removeFields(scope, [{ ...lineRemoval, path: getPlanFileName(file), uri, text }], options),
   );
-  const pendingFields = options.skipsRendering ? [] : removal.pending;
-  const { rowsById, files } = await leavePendingFields(context, pendingFields, [{ path, uri, text, edits: removal.edits }], options);
-  const fields = removal.fields.map((row) => rowsById.get(row.id) ?? row);
-  const commandLines = fields.flatMap(({ state, command }) => (state === "ticked" && command !== undefined ? [command.line] : []));
+}
+
+async function planRemovalInUnit(context: QueryContext, file: OpenFile, options: RemoveUnownedFieldsOptions): Promise<UnownedFieldRemoval> {
+  const { offset, unit } = options;
+  const { version } = file;
+  const scopes =
+    offset === undefined
+      ? listScopes(context, file).filter((scope) => unit === undefined || getUnitId(scope) === unit)
+      : [{ context, file, build: context.findBuildAt(file, offset) }];
+  const choices = scopes.length > 1 ? await listChoices(scopes) : [];
+  const scope = scopes.find((candidate) => getUnitId(candidate) === choices[0]?.unit) ?? scopes[0];
+  const refuse = (problem: string): UnownedFieldRemoval =>
+    toOpenFileRemoval({ context, file, build: undefined }, version, { ...emptyRemoval, problems: [problem] });
+  if (choices.length > 1) return { ...refuse(`Choose ${formatList(choices.map(({ name }) => name))}`), choices };
+  if (scope === undefined) return refuse(findUnitProblem(context.builds.listUnits(file)) ?? noObjectHereMessage);
+  if (scope.build && context.builds.isStaleBuildKeptWhileTyping(scope.build.file)) return refuse(unparsedMessage);
+  const objectAtCursor = offset === undefined ? undefined : context.findObjectPositionAt(file, offset)?.object;
+  const isAtCursor = (object: LocatedObject): boolean =>
+    scope.build === undefined
+      ? object.yamlDocument === objectAtCursor?.yamlDocument && object.objectIndex === objectAtCursor.objectIndex
+      : object.summary.id === objectAtCursor?.summary.id;
+  const removal = await withWholeUnit(scope, (whole) => {
+    const objects = offset === undefined ? undefined : listObjects(context.analysis, whole.file).filter(isAtCursor);
+    return planUnitRemoval(whole, { ...options, objects });
+  });
+  return toOpenFileRemoval(scope, version, removal);
+}
+
+const emptyRemoval: UnitRemoval = { isExportedLiveObject: false, problems: [], fields: [], resolutions: [], files: [] };
+
+/** Lists the units that apply the file, or else the file as a plain manifest, and then the releases that it configures. */
+function listScopes(context: QueryContext, file: OpenFile): readonly FixScope[] {
+  const units = context.builds.listUnits(file);
+  const builds = listBuilds(units, "applies", "candidate", "configures");
+  const isPlain = !units.some(isOwnUnit) && (builds.length === 0 || listObjects(context.analysis, file).length > 0);
+  return [...(isPlain ? [undefined] : []), ...builds].map((build) => ({ context, file, build }));
+}
+
+function getUnitId({ file, build }: FixScope): string {
+  return build?.unit.id ?? file.uri;
+}
+
+/** Lists the units that have something to fix. No edit is searched for yet. */
+async function listChoices(scopes: readonly FixScope[]): Promise<readonly UnitChoice[]> {
+  const listFieldNames = async (whole: FixScope): Promise<readonly string[]> => {
+    const { analysis } = whole.context;
+    const rows = [
+      ...listLineRemovals(whole, {}).flatMap(({ fields }) => fields),
+      ...listResolutions(listObjects(analysis, whole.file), analysis).map(({ row }) => row),
+    ];
+    return [...new Set(rows.flatMap(({ state, name }) => (state === "locked" ? [] : name)))];
+  };
+  const fieldNames = await Promise.all(scopes.map((scope) => withWholeUnit(scope, listFieldNames)));
+  return scopes.flatMap((scope, index) => {
+    const [names = [], name] = [fieldNames[index], scope.build?.name ?? "This file"];
+    return names.length === 0 ? [] : { unit: getUnitId(scope), name, description: formatList(names) };
+  });
+}
+
+/** Calls `use` with the file that is applied, and all its live objects. A file's build may hold only the objects that the file affects. */
+async function withWholeUnit<T>({ context, file, build }: FixScope, use: (whole: FixScope) => Promise<T>): Promise<T> {
+  const readAndUse = async (wholeBuild: UnitBuild | undefined): Promise<T> => {
+    const appliedFile = wholeBuild?.file ?? file;
+    await fetchPendingLiveObjects(context, appliedFile);
+    return use({ context, file: appliedFile, build: wholeBuild });
+  };
+  if (build === undefined || (!context.builds.isPartial(build.file) && !build.rendering.hasPendingEdits)) return readAndUse(build);
+  const { rendering } = await build.renderEdited({ texts: collectUnrenderedTexts(context, build), trace: "fields" });
+  // The file's own build knows its earlier texts, by which a merge tells the user's changes from those of others.
+  const isWhole = rendering.objects.length === build.rendering.objects.length && !build.rendering.hasPendingEdits;
+  if (isWhole) return readAndUse(build);
+  return context.builds.withTemporaryBuild({ ...build, rendering, omittedObjectCount: 0 }, file, async (wholeBuild) => {
+    await context.flushReads(wholeBuild.file);
+    await context.sources.kinds.whenRequestsFinish();
+    return readAndUse(wholeBuild);
+  });
+}
+
+/** `version` is the one that the scope's file had when planning began. */
+function toOpenFileRemoval(scope: FixScope, version: number, { files, ...removal }: UnitRemoval): UnownedFieldRemoval {
+  const { context, file, build } = scope;
+  const path = getPlanFileName(file);
+  const commandLines = removal.fields.flatMap(({ state, command }) => (state === "ticked" && command !== undefined ? [command.line] : []));
   return {
+    ...removal,
     ...(commandLines.length > 0 && { copies: joinCommandsToRunFirst(commandLines, listFindingsInSameCluster(context, file)) }),
-    isExportedLiveObject: removal.isExportedLiveObject,
-    fields,
+    unit: getUnitId(scope),
+    unitName: build?.name,
     edits: files.find((edited) => edited.path === path)?.edits ?? [],
     furtherFiles: files.filter((edited) => edited.path !== path),
-    // A file may declare a release without setting any of its fields.
-    problems: removal.problems.filter((problem) => problem !== noObjectHereMessage || fileBuilds.length === 1),
     version,
   };
-}
-
-/** Lists the file's own build, or undefined for a plain manifest, and then the builds of the releases that it configures. */
-function listBuildsOfFile({ builds }: QueryContext, file: OpenFile): readonly (UnitBuild | undefined)[] {
-  return [builds.getBuild(file), ...listBuilds(builds.listUnits(file), "configures")];
-}
-
-/** Reads the objects that are still pending: an editor session reads only the first objects of a long file eagerly. */
-export async function fetchPendingLiveObjects(context: QueryContext, file: OpenFile): Promise<void> {
-  const { analysis, sources } = context;
-  const objects = listBuildsOfFile(context, file).flatMap((build) => listObjectsFromFile({ context, file, build }));
-  const pendingObjects = objects.filter((object) => analysis.getSnapshot(object)?.live.state === "pending");
-  await Promise.all(pendingObjects.map((object) => sources.live.fetch(object.file.target, object.summary.key, true)));
-}
-
-function listObjectsFromFile({ context, file, build }: FixScope): readonly LocatedObject[] {
-  const documents = build === undefined ? file.parts : listDocumentsFromFile(build, file);
-  return documents.flatMap((yamlDocument) => context.analysis.listObjects(build?.file ?? file, yamlDocument));
-}
-
-interface LineRemovalOptions extends RemoveUnownedFieldsOptions {
-  /** Tells apart the rows of several units. */
-  readonly idPrefix?: string;
-  /** An open template lists the fields that it prints. A whole unit lists each field once, at its value. */
-  readonly isEditor?: true;
-}
-
-/** Plans what deleting lines of this file achieves. The fields that need another edit are `pending`. */
-export function planLineRemovals({ context, file, build }: FixScope, options: LineRemovalOptions): LineRemoval {
-  const { analysis, builds, sources } = context;
-  const { offset, isEditor = false } = options;
-  const createProblemResult = (problem: string): LineRemoval => ({ ...emptyFieldRemoval, problems: [problem] });
-  const yamlDocuments = offset === undefined ? file.parts : [findDocumentAt(file, offset) ?? []].flat();
-  const isBroken = (part: YamlDocument): boolean => part.lastValidParse != null || sources.documentCache.summary(part).kind === "broken";
-  if (build === undefined ? yamlDocuments.some(isBroken) : builds.isStaleBuildKeptWhileTyping(build.file))
-    return createProblemResult("The file does not parse. Correct its syntax first");
-  const objects =
-    offset === undefined
-      ? listObjectsFromFile({ context, file, build })
-      : [context.findObjectPositionAt(file, offset)?.object ?? []].flat();
-  if (objects.length === 0) return createProblemResult(findUnitProblem(builds.listUnits(file)) ?? noObjectHereMessage);
-  if (file.role.kind === "savedLive") return createProblemResult("This file is a saved live object. Copy it to another folder first");
-  const selectedIds = options.ticked && new Set(options.ticked);
-  const objectRemovals = objects.map((object): LineRemoval => {
-    const snapshot = analysis.getSnapshot(object);
-    if (snapshot === undefined) return { ...emptyFieldRemoval, problems: [findUnitProblem(builds.listUnits(file)) ?? noLiveObjectMessage] };
-    const fieldEditor =
-      build === undefined
-        ? createManifestFieldEditor(object, snapshot)
-        : createRenderedFieldEditor(build, file, object, snapshot, isEditor);
-    const hasDeployer = sources.appliers.findDeployer(object.file, snapshot.live) !== undefined;
-    const target = { object, snapshot, file, build, hasDeployer };
-    return fieldEditor === undefined ? emptyFieldRemoval : planObjectFieldRemoval(target, fieldEditor, selectedIds, options);
-  });
-  return mergeLineRemovals(objectRemovals);
-}
-
-function mergeLineRemovals(removals: readonly LineRemoval[]): LineRemoval {
-  return {
-    isExportedLiveObject: removals.some((removal) => removal.isExportedLiveObject),
-    fields: removals.flatMap(({ fields }) => fields),
-    edits: sortEdits(removals.flatMap(({ edits }) => edits)),
-    problems: [...new Set(removals.flatMap(({ problems }) => problems))],
-    pending: removals.flatMap(({ pending }) => pending),
-  };
-}
-
-type LineRemoval = Omit<UnownedFieldRemoval, "version" | "furtherFiles"> & { readonly pending: readonly PendingField[] };
-
-const emptyFieldRemoval: LineRemoval = { isExportedLiveObject: false, fields: [], edits: [], problems: [], pending: [] };
-const noLiveObjectMessage = "There is no live object to compare with. Connect to the cluster first";
-
-/** Locates and removes the fields of one object in the open file's text. */
-interface ObjectFieldEditor {
-  /** Returns a field's range in the open file; undefined if another file sets the field. */
-  locateField(path: FieldPath): Range | undefined;
-  removeFields(paths: readonly FieldPath[]): FieldRemovalResult;
-  /** The other overlays that are built from this text. In them, the same fields may have other owners. */
-  readonly overlaysSharingFile: readonly string[];
-}
-
-function createManifestFieldEditor({ yamlDocument }: LocatedObject, { object, kind }: Snapshot): ObjectFieldEditor {
-  return {
-    locateField: (path) => findFieldLocations(object, path, kind.type).map(({ entry }) => shiftRange(entry, yamlDocument.start))[0],
-    removeFields(paths) {
-      const { edits, refused } = dropFields(object, paths, kind.type);
-      return { refused, edits: shiftEdits(edits, yamlDocument.start) };
-    },
-    overlaysSharingFile: [],
-  };
-}
-
-function createRenderedFieldEditor(
-  build: UnitBuild,
-  file: OpenFile,
-  { yamlDocument }: LocatedObject,
-  { kind }: Snapshot,
-  includesTemplateLines: boolean,
-): ObjectFieldEditor | undefined {
-  const { objects } = build.rendering;
-  const object = objects[build.file.parts.indexOf(yamlDocument)];
-  if (object === undefined) return undefined;
-  const origin = object.sources.get("");
-  const objectsFromSameText = objects.filter(
-    ({ sources }) => sources.get("")?.file === file.path && sources.get("")?.value.start === origin?.value.start,
-  );
-  return {
-    locateField(path) {
-      const valueSource = findFieldSource(object, path, kind.type);
-      const isTemplateLine = includesTemplateLines && file.role.kind === "template" && valueSource?.file !== file.path;
-      const source = isTemplateLine ? valueSource?.writtenBy : valueSource;
-      if (source === undefined || source.file !== file.path) return undefined;
-      return { start: (source.key ?? source.value).start, end: source.value.end };
-    },
-    removeFields: (paths) =>
-      objectsFromSameText.length > 1
-        ? { edits: [], refused: paths.map((path) => ({ path, reason: "several objects are made from this text" })) }
-        : removeFieldsFromSourceFile(build, file, object, paths, kind.type),
-    overlaysSharingFile: listOtherUnitsUsing(build, file),
-  };
-}
-
-interface RemovalTarget extends Pick<PendingField, "snapshot" | "file" | "build"> {
-  readonly object: LocatedObject;
-  /** Whether the Flux or Argo CD object that applies the object is known. */
-  readonly hasDeployer: boolean;
-}
-
-function planObjectFieldRemoval(
-  target: RemovalTarget,
-  fieldEditor: ObjectFieldEditor,
-  selectedIds: ReadonlySet<string> | undefined,
-  { idPrefix = "", skipsCommands, keepsManualEdits }: LineRemovalOptions,
-): LineRemoval {
-  const { object, snapshot } = target;
-  const pending: PendingField[] = [];
-  const name = formatObjectKey(object.summary.key);
-  const problem = explainUnknownOwners(snapshot);
-  const problems = problem === undefined ? [] : [`The owners of ${name} are not known: ${problem}`];
-  const unownedFields = findUnownedFields(snapshot).filter(({ cause }) => problem === undefined || cause === "serverSet");
-  if (unownedFields.length === 0) return { ...emptyFieldRemoval, problems };
-  const refusalReasonByPath = new Map(
-    fieldEditor.removeFields(unownedFields.map(({ path }) => path)).refused.map(({ path, reason }) => [path, reason]),
-  );
-  const fields = unownedFields.flatMap((field): readonly (LocatedUnownedField & { readonly path: FieldPath })[] => {
-    const { path, cause } = field;
-    const range = fieldEditor.locateField(path);
-    if (range === undefined) return [];
-    const id = `${idPrefix}${object.yamlDocument.start} ${object.objectIndex} ${printPath(path)}`;
-    const row = { ...field, id, range, object: name, name: formatShortFieldPath(path) };
-    if (field.state === "locked") return [row];
-    if (needsRendering(target, field, refusalReasonByPath.has(path), fieldEditor.overlaysSharingFile.length > 0)) {
-      pending.push({ ...target, row, field: { path, managers: field.owners }, isSafeToRemove: field.state === "ticked" });
-      return [{ ...row, state: "unticked" }];
-    }
-    const sharedFileReason =
-      fieldEditor.overlaysSharingFile.length > 0 && cause !== "serverSet"
-        ? `the file also serves ${formatList(fieldEditor.overlaysSharingFile)}`
-        : undefined;
-    const reason = [field.reason, refusalReasonByPath.get(path) ?? sharedFileReason].filter(Boolean).join("; ");
-    const isKept =
-      (field.command && skipsCommands) || (keepsManualEdits && field.lack !== undefined && isManualEdit(snapshot, field.owners));
-    const isTicked = selectedIds?.has(id) ?? (field.state === "ticked" && sharedFileReason === undefined && !isKept);
-    return [{ ...row, reason, state: refusalReasonByPath.has(path) ? "locked" : isTicked ? "ticked" : "unticked" }];
-  });
-  const { edits } = fieldEditor.removeFields(fields.flatMap(({ path, state }) => (state === "ticked" ? [path] : [])));
-  return { isExportedLiveObject: isExportedFromCluster(snapshot), fields, edits, problems, pending };
-}
-
-/** Whether deleting a line of this file fails to leave the field to its owner, or also changes other units. */
-function needsRendering(
-  { snapshot, build, hasDeployer }: RemovalTarget,
-  field: UnownedField,
-  isRefused: boolean,
-  isShared: boolean,
-): boolean {
-  const ownedField = { path: field.path, managers: field.owners };
-  if (field.cause !== "otherManager") return false;
-  if (isRefused && build !== undefined) return true;
-  const canBeIgnored = hasDeployer && snapshot.policy?.advice?.ignoreField !== undefined;
-  if (field.changesLiveValue && canBeIgnored && keepsWritingField(snapshot, ownedField)) return true;
-  return (isShared || build?.release !== undefined) && mayKeepWritingField(snapshot, ownedField);
-}
-
-/** Explains why an object's field owners are unknown. Returns undefined if they are known, or if the object does not exist yet. */
-function explainUnknownOwners({ live }: Snapshot): string | undefined {
-  switch (live.state) {
-    case "live":
-      return live.live.problems.length > 0 ? "its managedFields cannot be read" : live.stale?.message;
-    case "absent":
-      return undefined;
-    case "ownersUnknown":
-      return "it was saved without --show-managed-fields";
-    case "pending":
-      return "the cluster has not answered yet";
-    default:
-      return live.message;
-  }
 }

@@ -79,6 +79,7 @@ export function createUnitSession(options: SessionOptions): UnitSession {
     waitUntilReady: waitForDiskScan,
     waitUntilReadyWhileTyping: async () => (refresher.isInBackground() ? undefined : waitForDiskScan()),
     isVisible: scheduler.isVisible,
+    flushReads: scheduler.flushReads,
   });
 
   return {

@@ -38,7 +38,7 @@ import type { DisablingChartValue } from "../../repository/render/helm/disabling
 import type { ChangedFile } from "./changedFiles.ts";
 import type { UnitLinks } from "./links.ts";
 import type { LossRemedies } from "./remedies.ts";
-import type { FileEdits, LocatedUnownedField } from "./unowned.ts";
+import type { FileEdits, LocatedUnownedField, UnitRemoval } from "./unowned.ts";
 
 export interface Plan {
   readonly unit: ApplyUnit;
@@ -364,6 +364,8 @@ export interface FileRewrite {
   readonly resolved: readonly Finding[];
   /** For a `KeepLiveRewrite`. `matchedPaths` are those of its paths that name a field. */
   readonly keptLive?: { readonly outcomes: readonly KeepLiveOutcome[]; readonly matchedPaths: readonly string[] };
+  /** For the removal of unowned fields. `file` is set for a plain manifest, whose verdict names no unit. */
+  readonly unowned?: Required<Pick<UnitRemoval, "resolutions" | "verdict">> & { readonly file: string | undefined };
 }
 
 /** Enables the optional parts of a plan, which cost time or memory and which only some callers need. */

@@ -1,13 +1,16 @@
+import type { FieldPath } from "../../../shared/fieldpath/pathElement.ts";
 import type { Range, TextEdit } from "../../../shared/manifest/model.ts";
 import type { AdvisedCommand } from "../../../shared/ownership/finding.ts";
-import type { UnownedFieldRow } from "../../../shared/protocol/fixes.ts";
+import type { ResolutionRow, UnitChoice, UnownedFieldRow, VerdictAfterEdits } from "../../../shared/protocol/fixes.ts";
 
 export interface RemoveUnownedFieldsOptions {
-  /** An offset in the object to clean up. Absent: all objects of the file. */
+  /** An offset in the object to clean up. Absent: all objects of the file, or of its overlay or release. */
   readonly offset?: number | undefined;
-  /** The IDs of the fields that the user selected for removal. If absent, all fields that are safe to remove are selected. */
+  /** The ID of the unit to fix, if the file belongs to several. */
+  readonly unit?: string | undefined;
+  /** The IDs of the fields and resolutions that the user selected. If absent, all that are safe are selected. */
   readonly ticked?: readonly string[] | undefined;
-  /** Leaves the fields unticked whose edit can only be found by rendering. For requests that editors send as the cursor moves. */
+  /** Plans only what deleting lines of this file achieves. For requests that editors send as the cursor moves. */
   readonly skipsRendering?: boolean;
   /** Leaves the fields unticked that need a command, for an editor that cannot copy one. */
   readonly skipsCommands?: boolean;
@@ -24,22 +27,39 @@ export interface FileEdits {
   readonly edits: readonly TextEdit[];
 }
 
-/** What "Remove Fields I Don't Own" does to one file. */
-export interface UnownedFieldRemoval {
+/** What "Remove Fields I Don't Own" does to a plain file, an overlay or a release. */
+export interface UnitRemoval {
   readonly isExportedLiveObject: boolean;
+  /** Why the owners of some objects are not known, one sentence each. */
+  readonly problems: readonly string[];
   readonly fields: readonly LocatedUnownedField[];
+  readonly resolutions: readonly ResolutionRow[];
+  readonly files: readonly FileEdits[];
+  /** Absent if the edits were not simulated. */
+  readonly verdict?: VerdictAfterEdits;
+}
+
+/** The removal as seen from an open file. */
+export interface UnownedFieldRemoval extends Omit<UnitRemoval, "files"> {
+  /** The ID of the unit that is fixed. */
+  readonly unit: string;
+  /** The name of that unit; undefined for a plain manifest. */
+  readonly unitName: string | undefined;
+  /** Set if nothing is planned, because the user must first choose among these units. */
+  readonly choices?: readonly UnitChoice[];
   /** The edits that remove the ticked fields, in text order. */
   readonly edits: readonly TextEdit[];
   /** The edits of other files that belong to them. */
   readonly furtherFiles?: readonly FileEdits[];
   /** The command to run before the next apply, if a ticked field needs one. It includes those that earlier edits still need. */
   readonly copies?: string;
-  /** Why the owners of some objects are not known, one sentence each. */
-  readonly problems: readonly string[];
   readonly version: number;
 }
 
 export interface LocatedUnownedField extends UnownedFieldRow {
+  readonly path: FieldPath;
+  /** The file that sets the field, and the field's range in it. */
+  readonly file: string;
   readonly range: Range;
   /** What the object would lack if it were created on a new cluster without this field. */
   readonly lack: string | undefined;

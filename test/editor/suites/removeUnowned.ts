@@ -5,7 +5,7 @@ import { env } from "node:process";
 import * as vscode from "vscode";
 import type { ClusterClient } from "../../cluster/connect.ts";
 import { findings, hover, open, openHover, openQuickFixes, pictures, workspaceFile, writeFile } from "./editor.ts";
-import { click, createInEmptyCluster, hides, picture, press, shows } from "./page.ts";
+import { click, createInEmptyCluster, hides, picture, press, shows, statusBar } from "./page.ts";
 import { eventually } from "./suite.ts";
 
 const manifest = `apiVersion: apps/v1
@@ -31,6 +31,22 @@ spec:
               memory: 256Mi
 `;
 
+const overlayFiles = {
+  "pay/base/deployment.yaml": manifest.replaceAll(" api\n", " pay\n"),
+  "pay/base/kustomization.yaml": "resources:\n  - deployment.yaml\n",
+  "pay/prod/placement.yaml": `apiVersion: apps/v1
+kind: Deployment
+metadata:
+  name: pay
+spec:
+  template:
+    spec:
+      tolerations:
+      - {key: dedicated, operator: Equal, value: payments}
+`,
+  "pay/prod/kustomization.yaml": "resources:\n  - ../base\npatches:\n  - path: placement.yaml\n",
+};
+
 const fieldRow = ".part.panel .monaco-list-row";
 
 export function removeUnownedSteps(cluster: ClusterClient): Readonly<Record<string, () => Promise<void>>> {
@@ -41,9 +57,9 @@ export function removeUnownedSteps(cluster: ClusterClient): Readonly<Record<stri
   }
   const apply = (file: string): Promise<string> => kubectl("apply", "--server-side", "-f", workspaceFile(file).fsPath);
   const readSpec = async (): Promise<object> => JSON.parse(await kubectl("get", "deployment/api", "-o", "json")).spec;
-  const autoscale = (replicas: number): Promise<string> =>
+  const autoscale = (replicas: number, name = "api"): Promise<string> =>
     kubectl(
-      ...["patch", "deployment/api", "--subresource=scale", "--type=merge", "--field-manager=kube-controller-manager"],
+      ...["patch", `deployment/${name}`, "--subresource=scale", "--type=merge", "--field-manager=kube-controller-manager"],
       `--patch={"spec":{"replicas":${replicas}}}`,
     );
 
@@ -58,15 +74,42 @@ export function removeUnownedSteps(cluster: ClusterClient): Readonly<Record<stri
       await eventually("three conflicts", () => assert.deepEqual(listErrors(document), ["replicas", "args", "memory"]));
       await vscode.commands.executeCommand("fieldOwnership.removeUnownedFields");
       await shows(".part.panel .message", "A new cluster would lack replicas (defaults to 1).");
+      await shows(".part.panel .message", "the apply will still fail with 2 conflicts");
       await shows(fieldRow, "limits.memory");
       assert.equal(previewedText(), manifest.replace("  replicas: 2\n", ""));
       await pictures("remove-unowned");
-      await click(`${fieldRow}:has-text("limits.memory") .monaco-checkbox`, "");
+      await click(`${fieldRow}:has-text("Remove containers[app].resources.limits.memory") .monaco-checkbox`, "");
       await shows(".part.panel .message", "and containers[app].resources.limits.memory");
       await eventually("a diff without the limit", () => previewedText()?.endsWith("--log=info]\n"));
       await click(".part.panel .action-label", "Cancel");
       await hides(fieldRow, "limits.memory");
       assert.equal(document.getText(), manifest);
+    },
+
+    "an overlay is fixed from its base, the heading follows the ticks, and one button ends in an apply that works": async () => {
+      const applyOverlay = (): Promise<string> => kubectl("apply", "--server-side", "-k", workspaceFile("pay/prod").fsPath);
+      for (const [name, text] of Object.entries(overlayFiles)) await writeFile(name, text);
+      await applyOverlay();
+      await autoscale(5, "pay");
+      const addSpot = { op: "add", path: "/spec/template/spec/tolerations/-", value: { key: "spot", operator: "Exists" } };
+      await kubectl("patch", "deployment/pay", "--field-manager=spot-scheduler", "--type=json", `--patch=${JSON.stringify([addSpot])}`);
+      await open("pay/base/deployment.yaml");
+      await eventually("the conflicts", async () => assert.match(await statusBar(), /2 apply conflicts/));
+      await vscode.commands.executeCommand("fieldOwnership.removeUnownedFields");
+      await shows(".part.panel .message", "the apply of pay/prod will succeed");
+      await shows(".view-line", "spot");
+      await picture("remove-unowned-overlay");
+      const liveValueCheckbox = `${fieldRow}:has-text("Use the live value of tolerations") .monaco-checkbox`;
+      await click(liveValueCheckbox, "");
+      await shows(".part.panel .message", "will still fail with 1 conflict: tolerations");
+      await click(liveValueCheckbox, "");
+      await shows(".part.panel .message", "will succeed");
+      await click(".part.panel .action-label", "Write Ticked Edits");
+      await hides(fieldRow, "tolerations");
+      await eventually("an apply that works", async () => void (await applyOverlay()));
+      await hides(".tab", "Remove fields");
+      await vscode.commands.executeCommand("workbench.action.closeAllEditors");
+      await vscode.workspace.fs.delete(workspaceFile("pay"), { recursive: true });
     },
 
     "an export has hovers and squiggles, and becomes a manifest for this cluster and an empty one": async () => {

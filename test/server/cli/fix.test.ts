@@ -91,10 +91,13 @@ test("a syntax error stops all writing", async () => {
 const overlay = "resources: [../base]\nnamespace: shop\n";
 const overlays = { "base/kustomization.yaml": "resources: [api.yaml]\n", "base/api.yaml": manifest, "prod/kustomization.yaml": overlay };
 
-test.each(["--write", "--write --unowned"])("%s edits a base that one overlay uses", async (flags) => {
+test.each([
+  ["--write", fixed],
+  ["--write --unowned", fixed.replace("      containers:", "        - key: spot\n          operator: Exists\n$&")],
+])("%s edits a base that one overlay uses", async (flags, expected) => {
   const { fix, read } = setUp(overlays);
   await fix(`-k prod ${flags}`);
-  expect([read("base/api.yaml"), read("prod/kustomization.yaml")]).toEqual([fixed, overlay]);
+  expect([read("base/api.yaml"), read("prod/kustomization.yaml")]).toEqual([expected, overlay]);
 });
 
 test("a shared base stays as it is, and the overlay gets a patch", async () => {
@@ -102,7 +105,7 @@ test("a shared base stays as it is, and the overlay gets a patch", async () => {
   expect((await fix("-k prod --write --unowned")).stderr).toContain("the file also serves dev");
   await fix("-k prod --write");
   expect(read("base/api.yaml")).toBe(manifest);
-  expect(read("prod/kustomization.yaml")).toMatch(/^patches:\n.*name: api\n.*replicas: null\n$/ms);
+  expect(read("prod/kustomization.yaml")).toMatch(/^patches:\n.*name: api\n.*replicas: null\n.*key: spot/ms);
 });
 
 test.each(["--write", "--write --unowned"])("%s prints no value of a Secret or of a chart", async (flags) => {

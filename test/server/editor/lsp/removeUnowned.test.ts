@@ -21,6 +21,10 @@ const read = (name: string): string => readFileSync(path.join(data, name), "utf8
 const manifest = read("fixes/editedArgs/manifest.yaml");
 const exported = read("changedFiles/export/manifest.yaml");
 const withoutReplicas = manifest.replace("  replicas: 2 # baseline\n", "");
+const withSpotToleration = (text: string): string =>
+  text.replace("      containers:", "        - key: spot\n          operator: Exists\n$&");
+/** What starts ticked: the autoscaler's field goes, and the operator's toleration comes. */
+const fixed = withSpotToleration(withoutReplicas);
 
 async function open(text: string, options: WireOptions = {}): Promise<LspClient> {
   const server = await startApiServer();
@@ -52,7 +56,7 @@ async function actionsAt(
   return (await editor.connection.sendRequest(CodeActionRequest.type, params)) as CodeAction[];
 }
 
-test("the file's own args, toleration and memory limit are not ticked", async () => {
+test("the file's own args, toleration and memory limit are not removed", async () => {
   const editor = await open(manifest);
   const shown = await preview(editor);
   expect(shown.fields.map(({ state, name }) => `${state} ${name}`)).toEqual([
@@ -62,7 +66,10 @@ test("the file's own args, toleration and memory limit are not ticked", async ()
     "unticked containers[app].resources.limits.memory",
   ]);
   expect(shown.summary).toBe("A new cluster would lack replicas (defaults to 1).");
-  expect(textAfter(editor, shown)).toBe(withoutReplicas);
+  expect(textAfter(editor, shown)).toBe(fixed);
+  // What a person changed in the cluster is offered, but not taken unasked.
+  expect(shown.resolutions.filter(({ state }) => state === "ticked").map(({ name }) => name)).toEqual(["tolerations"]);
+  expect(shown.verdict).toEqual({ outcome: "fails", text: expect.stringContaining("will still fail with 2 conflicts") });
 
   const chosen = await preview(editor, { ticked: shown.fields.slice(3).map(({ id }) => id) });
   expect(chosen.summary).toBe("A new cluster would lack containers[app].resources.limits.memory.");
@@ -96,8 +103,8 @@ test("the first quick fix, the diff and the hover link of an export cover the wh
 test("a position limits it to one object", async () => {
   const other = "---\napiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: other\n";
   const editor = await open(`${manifest}${other}  uid: u1\n`);
-  expect(textAfter(editor, await preview(editor, { position: { line: 0, character: 0 } }))).toBe(`${withoutReplicas}${other}  uid: u1\n`);
-  expect(textAfter(editor, await preview(editor))).toBe(`${withoutReplicas}${other}`);
+  expect(textAfter(editor, await preview(editor, { position: { line: 0, character: 0 } }))).toBe(`${fixed}${other}  uid: u1\n`);
+  expect(textAfter(editor, await preview(editor))).toBe(`${fixed}${other}`);
 });
 
 test("our client gets a quick fix and a source action that open the diff", async () => {
@@ -115,7 +122,7 @@ test("our client gets a quick fix and a source action that open the diff", async
 test("other editors get the edit, but never on save", async () => {
   const editor = await open(manifest);
   const actions = await actionsAt(editor, 0, "source.removeUnowned");
-  expect(actions.map((action) => editor.edited(uri, action))).toEqual([withoutReplicas]);
+  expect(actions.map((action) => editor.edited(uri, action))).toEqual([fixed]);
   expect(await actionsAt(editor, 0, "source", CodeActionTriggerKind.Automatic)).toEqual([]);
 });
 

@@ -1,14 +1,14 @@
 /** Finds, by rendering, the edits for the unowned fields that deleting a line does not leave to their owner. */
-import { applyEdits } from "../../../shared/manifest/applyEdits.ts";
-import type { Snapshot } from "../../../shared/ownership/snapshot.ts";
-import { formatOwnerNames } from "../../../shared/ownership/words.ts";
-import { keepsWritingField, type OwnedField } from "../../checks/fixes/leaveField.ts";
-import type { UnitBuild } from "../builds/builds.ts";
-import { leaveFieldToOwner } from "../builds/fixes/leave/leaveField.ts";
-import type { OpenFile } from "../openFiles/openFile.ts";
-import type { FileEdits, LocatedUnownedField, RemoveUnownedFieldsOptions } from "../types/unowned.ts";
-import type { QueryContext } from "./context.ts";
-import { collectUnrenderedTexts, findUnitToEdit, maxFieldSearches, toFileEdits } from "./leaveFields.ts";
+import type { Snapshot } from "../../../../shared/ownership/snapshot.ts";
+import { formatOwnerNames } from "../../../../shared/ownership/words.ts";
+import { keepsWritingField, type OwnedField } from "../../../checks/fixes/leaveField.ts";
+import type { UnitBuild } from "../../builds/builds.ts";
+import { leaveFieldToOwner } from "../../builds/fixes/leave/leaveField.ts";
+import type { OpenFile } from "../../openFiles/openFile.ts";
+import type { FileEdits, LocatedUnownedField, RemoveUnownedFieldsOptions } from "../../types/unowned.ts";
+import type { QueryContext } from "../context.ts";
+import { collectUnrenderedTexts, findUnitToEdit, maxFieldSearches, toFileEdits } from "../leaveFields.ts";
+import { listEditedTexts } from "./editedTexts.ts";
 
 /** A row whose edit is not known yet. */
 export interface PendingField {
@@ -37,7 +37,7 @@ export async function leavePendingFields(
     // For a controller's field, the row's reason is about deleting the line, which is not what is done here.
     const knownReason = isKeptWriting(pending) ? `set by ${formatOwnerNames(snapshot, field.managers)}` : row.reason;
     const unit = index < maxFieldSearches ? await findUnitToEdit({ context, file, build }, snapshot) : undefined;
-    const editedTexts = [...filesByPath].map(([path, { text, edits }]) => [path, applyEdits(text, edits)] as const);
+    const editedTexts = listEditedTexts([...filesByPath.values()]);
     const reason =
       index < maxFieldSearches ? "its deployer's files cannot be rendered" : `only ${maxFieldSearches} such fields are tried at a time`;
     const result = unit

@@ -1,0 +1,216 @@
+/** Lists the unowned fields that one file sets, and the edits that remove them by deleting its lines. */
+
+import type { FieldPath } from "../../../../shared/fieldpath/pathElement.ts";
+import { printPath } from "../../../../shared/fieldpath/printPath.ts";
+import { sortEdits } from "../../../../shared/manifest/applyEdits.ts";
+import { dropFields, type FieldRemovalResult } from "../../../../shared/manifest/dropFields.ts";
+import { findFieldLocations } from "../../../../shared/manifest/locate.ts";
+import { type Range, shiftEdits, shiftRange } from "../../../../shared/manifest/model.ts";
+import { isManualEdit } from "../../../../shared/ownership/roles.ts";
+import type { Snapshot } from "../../../../shared/ownership/snapshot.ts";
+import { formatList, formatObjectKey, formatShortFieldPath } from "../../../../shared/ownership/words.ts";
+import { keepsWritingField, mayKeepWritingField } from "../../../checks/fixes/leaveField.ts";
+import { isExportedFromCluster } from "../../../checks/fixes/unowned/candidates.ts";
+import { findUnownedFields, type UnownedField } from "../../../checks/fixes/unowned/unownedFields.ts";
+import { findFieldSource } from "../../../repository/render/model.ts";
+import type { UnitBuild } from "../../builds/builds.ts";
+import { findUnitProblem } from "../../builds/fileUnits.ts";
+import { removeFieldsFromSourceFile } from "../../builds/fixes/removals.ts";
+import { listOtherUnitsUsing } from "../../builds/fixes/sourceFixes.ts";
+import { listDocumentsFromFile } from "../../builds/sourceLocations.ts";
+import type { LocatedObject, OpenFile, YamlDocument } from "../../openFiles/openFile.ts";
+import { getPlanFileName } from "../../plan/fragment.ts";
+import type { LocatedUnownedField, RemoveUnownedFieldsOptions, UnownedFieldRemoval } from "../../types/unowned.ts";
+import { noObjectHereMessage } from "../context.ts";
+import type { FixScope } from "../leaveFields.ts";
+import type { PendingField } from "./pendingFields.ts";
+
+function listObjectsFromFile({ context, file, build }: FixScope): readonly LocatedObject[] {
+  const documents = build === undefined ? file.parts : listDocumentsFromFile(build, file);
+  return documents.flatMap((yamlDocument) => context.analysis.listObjects(build?.file ?? file, yamlDocument));
+}
+
+interface LineRemovalOptions extends Omit<RemoveUnownedFieldsOptions, "offset"> {
+  /** The objects to clean up. Absent: all that the file contributes to. */
+  readonly objects?: readonly LocatedObject[] | undefined;
+  /** An open template lists the fields that it prints. A whole unit lists each field once, at its value. */
+  readonly includesTemplateLines?: true;
+}
+
+/** Plans what deleting lines of this file achieves. The fields that need another edit are `pending`. */
+export function planLineRemovals({ context, file, build }: FixScope, options: LineRemovalOptions): LineRemoval {
+  const { analysis, builds, sources } = context;
+  const { objects = listObjectsFromFile({ context, file, build }), includesTemplateLines = false } = options;
+  const createProblemResult = (problem: string): LineRemoval => ({ ...emptyFieldRemoval, problems: [problem] });
+  const isBroken = (part: YamlDocument): boolean => part.lastValidParse != null || sources.documentCache.summary(part).kind === "broken";
+  const yamlDocuments = options.objects?.length ? options.objects.map(({ yamlDocument }) => yamlDocument) : file.parts;
+  if (build === undefined ? yamlDocuments.some(isBroken) : builds.isStaleBuildKeptWhileTyping(build.file))
+    return createProblemResult(unparsedMessage);
+  if (objects.length === 0) return createProblemResult(findUnitProblem(builds.listUnits(file)) ?? noObjectHereMessage);
+  if (file.role.kind === "savedLive") return createProblemResult("This file is a saved live object. Copy it to another folder first");
+  const selectedIds = options.ticked && new Set(options.ticked);
+  const objectRemovals = objects.map((object): LineRemoval => {
+    const snapshot = analysis.getSnapshot(object);
+    if (snapshot === undefined) return { ...emptyFieldRemoval, problems: [findUnitProblem(builds.listUnits(file)) ?? noLiveObjectMessage] };
+    const fieldEditor =
+      build === undefined
+        ? createManifestFieldEditor(object, snapshot)
+        : createRenderedFieldEditor(build, file, object, snapshot, includesTemplateLines);
+    const hasDeployer = sources.appliers.findDeployer(object.file, snapshot.live) !== undefined;
+    const target = { object, snapshot, file, build, hasDeployer };
+    return fieldEditor === undefined ? emptyFieldRemoval : planObjectFieldRemoval(target, fieldEditor, selectedIds, options);
+  });
+  return mergeLineRemovals(objectRemovals);
+}
+
+/** `edits` of the result make sense only if the removals are of one file. */
+export function mergeLineRemovals(removals: readonly LineRemoval[]): LineRemoval {
+  return {
+    isExportedLiveObject: removals.some((removal) => removal.isExportedLiveObject),
+    fields: removals.flatMap(({ fields }) => fields),
+    edits: sortEdits(removals.flatMap(({ edits }) => edits)),
+    problems: [...new Set(removals.flatMap(({ problems }) => problems))],
+    pending: removals.flatMap(({ pending }) => pending),
+  };
+}
+
+export interface LineRemoval extends Pick<UnownedFieldRemoval, "isExportedLiveObject" | "fields" | "edits" | "problems"> {
+  readonly pending: readonly PendingField[];
+}
+
+/** Identifies a field among the requests of one preview, during which no text changes. */
+export function getFieldId({ yamlDocument, objectIndex }: LocatedObject, path: FieldPath): string {
+  return `${yamlDocument.start} ${objectIndex} ${printPath(path)}`;
+}
+
+const emptyFieldRemoval: LineRemoval = { isExportedLiveObject: false, fields: [], edits: [], problems: [], pending: [] };
+export const unparsedMessage = "The file does not parse. Correct its syntax first";
+const noLiveObjectMessage = "There is no live object to compare with. Connect to the cluster first";
+
+/** Locates and removes the fields of one object in the open file's text. */
+interface ObjectFieldEditor {
+  /** Returns a field's range in the open file; undefined if another file sets the field. */
+  locateField(path: FieldPath): Range | undefined;
+  removeFields(paths: readonly FieldPath[]): FieldRemovalResult;
+  /** The other overlays that are built from this text. In them, the same fields may have other owners. */
+  readonly overlaysSharingFile: readonly string[];
+}
+
+function createManifestFieldEditor({ yamlDocument }: LocatedObject, { object, kind }: Snapshot): ObjectFieldEditor {
+  return {
+    locateField: (path) => findFieldLocations(object, path, kind.type).map(({ entry }) => shiftRange(entry, yamlDocument.start))[0],
+    removeFields(paths) {
+      const { edits, refused } = dropFields(object, paths, kind.type);
+      return { refused, edits: shiftEdits(edits, yamlDocument.start) };
+    },
+    overlaysSharingFile: [],
+  };
+}
+
+function createRenderedFieldEditor(
+  build: UnitBuild,
+  file: OpenFile,
+  { yamlDocument }: LocatedObject,
+  { kind }: Snapshot,
+  includesTemplateLines: boolean,
+): ObjectFieldEditor | undefined {
+  const { objects } = build.rendering;
+  const object = objects[build.file.parts.indexOf(yamlDocument)];
+  if (object === undefined) return undefined;
+  const origin = object.sources.get("");
+  const objectsFromSameText = objects.filter(
+    ({ sources }) => sources.get("")?.file === file.path && sources.get("")?.value.start === origin?.value.start,
+  );
+  return {
+    locateField(path) {
+      const valueSource = findFieldSource(object, path, kind.type);
+      const isTemplateLine = includesTemplateLines && file.role.kind === "template" && valueSource?.file !== file.path;
+      const source = isTemplateLine ? valueSource?.writtenBy : valueSource;
+      if (source === undefined || source.file !== file.path) return undefined;
+      return { start: (source.key ?? source.value).start, end: source.value.end };
+    },
+    removeFields: (paths) =>
+      objectsFromSameText.length > 1
+        ? { edits: [], refused: paths.map((path) => ({ path, reason: "several objects are made from this text" })) }
+        : removeFieldsFromSourceFile(build, file, object, paths, kind.type),
+    overlaysSharingFile: listOtherUnitsUsing(build, file),
+  };
+}
+
+interface RemovalTarget extends Pick<PendingField, "snapshot" | "file" | "build"> {
+  readonly object: LocatedObject;
+  /** Whether the Flux or Argo CD object that applies the object is known. */
+  readonly hasDeployer: boolean;
+}
+
+function planObjectFieldRemoval(
+  target: RemovalTarget,
+  fieldEditor: ObjectFieldEditor,
+  selectedIds: ReadonlySet<string> | undefined,
+  { skipsCommands, keepsManualEdits }: LineRemovalOptions,
+): LineRemoval {
+  const { object, snapshot } = target;
+  const pending: PendingField[] = [];
+  const name = formatObjectKey(object.summary.key);
+  const problem = explainUnknownOwners(snapshot);
+  const problems = problem === undefined ? [] : [`The owners of ${name} are not known: ${problem}`];
+  const unownedFields = findUnownedFields(snapshot).filter(({ cause }) => problem === undefined || cause === "serverSet");
+  if (unownedFields.length === 0) return { ...emptyFieldRemoval, problems };
+  const refusalReasonByPath = new Map(
+    fieldEditor.removeFields(unownedFields.map(({ path }) => path)).refused.map(({ path, reason }) => [path, reason]),
+  );
+  const fields = unownedFields.flatMap((field): readonly LocatedUnownedField[] => {
+    const { path, cause } = field;
+    const range = fieldEditor.locateField(path);
+    if (range === undefined) return [];
+    const id = getFieldId(object, path);
+    const row = { ...field, id, file: getPlanFileName(target.file), range, object: name, name: formatShortFieldPath(path) };
+    if (field.state === "locked") return [row];
+    if (needsRendering(target, field, refusalReasonByPath.has(path), fieldEditor.overlaysSharingFile.length > 0)) {
+      pending.push({ ...target, row, field: { path, managers: field.owners }, isSafeToRemove: field.state === "ticked" });
+      return [{ ...row, state: "unticked" }];
+    }
+    const sharedFileReason =
+      fieldEditor.overlaysSharingFile.length > 0 && cause !== "serverSet"
+        ? `the file also serves ${formatList(fieldEditor.overlaysSharingFile)}`
+        : undefined;
+    const reason = [field.reason, refusalReasonByPath.get(path) ?? sharedFileReason].filter(Boolean).join("; ");
+    const isKept =
+      (field.command && skipsCommands) || (keepsManualEdits && field.lack !== undefined && isManualEdit(snapshot, field.owners));
+    const isTicked = selectedIds?.has(id) ?? (field.state === "ticked" && sharedFileReason === undefined && !isKept);
+    return [{ ...row, reason, state: refusalReasonByPath.has(path) ? "locked" : isTicked ? "ticked" : "unticked" }];
+  });
+  const { edits } = fieldEditor.removeFields(fields.flatMap(({ path, state }) => (state === "ticked" ? [path] : [])));
+  return { isExportedLiveObject: isExportedFromCluster(snapshot), fields, edits, problems, pending };
+}
+
+/** Whether deleting a line of this file fails to leave the field to its owner, or also changes other units. */
+function needsRendering(
+  { snapshot, build, hasDeployer }: RemovalTarget,
+  field: UnownedField,
+  isRefused: boolean,
+  isShared: boolean,
+): boolean {
+  const ownedField = { path: field.path, managers: field.owners };
+  if (field.cause !== "otherManager") return false;
+  if (isRefused && build !== undefined) return true;
+  const canBeIgnored = hasDeployer && snapshot.policy?.advice?.ignoreField !== undefined;
+  if (field.changesLiveValue && canBeIgnored && keepsWritingField(snapshot, ownedField)) return true;
+  return (isShared || build?.release !== undefined) && mayKeepWritingField(snapshot, ownedField);
+}
+
+/** Explains why an object's field owners are unknown. Returns undefined if they are known, or if the object does not exist yet. */
+function explainUnknownOwners({ live }: Snapshot): string | undefined {
+  switch (live.state) {
+    case "live":
+      return live.live.problems.length > 0 ? "its managedFields cannot be read" : live.stale?.message;
+    case "absent":
+      return undefined;
+    case "ownersUnknown":
+      return "it was saved without --show-managed-fields";
+    case "pending":
+      return "the cluster has not answered yet";
+    default:
+      return live.message;
+  }
+}

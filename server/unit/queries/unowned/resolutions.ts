@@ -1,0 +1,182 @@
+/**
+ * Offers the merge or the live value for the conflicts that no ticked removal solves, and writes the ticked ones.
+ * Invariant: a resolution starts ticked only if it keeps all that the file has, and adds only what a program has added.
+ */
+import { isSubsetOf } from "../../../../shared/fieldpath/compare.ts";
+import { isAtOrBelow } from "../../../../shared/fieldpath/pathElement.ts";
+import { isList, isMap, type Value } from "../../../../shared/fieldpath/value.ts";
+import { applyEdits } from "../../../../shared/manifest/applyEdits.ts";
+import { shiftEdits } from "../../../../shared/manifest/model.ts";
+import { findConflict } from "../../../../shared/ownership/predict.ts";
+import { getManagerRole } from "../../../../shared/ownership/roles.ts";
+import { getUpToDateLiveObject, type Snapshot } from "../../../../shared/ownership/snapshot.ts";
+import { formatObjectKey, formatOwnerNames, formatShortFieldPath } from "../../../../shared/ownership/words.ts";
+import type { ResolutionRow } from "../../../../shared/protocol/fixes.ts";
+import { valueAtPath } from "../../../../shared/typed/atPath.ts";
+import { listSimulatedFixes } from "../../../checks/fixes/fixes.ts";
+import type { LiveField } from "../../../checks/fixes/keepLive/liveFields.ts";
+import { buildLiveValueEdits } from "../../../checks/fixes/keepLive/writeLiveValue.ts";
+import { mergeItems } from "../../../checks/fixes/mergeItems.ts";
+import { simulateEdits } from "../../../checks/fixes/simulate.ts";
+import { useLiveValue } from "../../../checks/fixes/useLiveValue.ts";
+import { checkSnapshot } from "../../../checks/rules/check.ts";
+import { applyConflict } from "../../../checks/rules/ownership/applyConflict.ts";
+import type { FileAnalyzer } from "../../analysis/analysis.ts";
+import type { UnitBuild } from "../../builds/builds.ts";
+import { keepLiveValues } from "../../builds/fixes/keep/keepLiveValues.ts";
+import type { TextsByPath } from "../../builds/fixes/leave/candidate.ts";
+import type { LocatedObject } from "../../openFiles/openFile.ts";
+import { getPlanFileName } from "../../plan/fragment.ts";
+import type { FileEdits, UnitRemoval } from "../../types/unowned.ts";
+import { createCommitComparer } from "../lastCommit.ts";
+import { collectUnrenderedTexts, type FixScope, toFileEdits } from "../leaveFields.ts";
+import { findSourceFile } from "../sourceFiles.ts";
+import { listEditedTexts, simulateEditedFile } from "./editedTexts.ts";
+import { getFieldId } from "./lineRemovals.ts";
+
+export interface Resolution {
+  /** Its state is the one that it starts with. */
+  readonly row: ResolutionRow;
+  readonly object: LocatedObject;
+  readonly snapshot: Snapshot;
+  /** `live` is the value to write, which for a merge is not the live one. */
+  readonly field: LiveField;
+}
+
+/** Each conflict costs several simulations, and in a rendered unit a rendering. */
+const maxConflicts = 50;
+
+/** The quick fixes of the objects' conflicts that keep the field in the file, each field's best first. */
+export function listResolutions(objects: readonly LocatedObject[], analysis: FileAnalyzer): readonly Resolution[] {
+  const conflicts = objects.flatMap((object) => {
+    const snapshot = object.yamlDocument.lastValidParse == null ? analysis.getSnapshot(object) : undefined;
+    if (snapshot === undefined || getUpToDateLiveObject(snapshot.live) === undefined) return [];
+    return checkSnapshot(snapshot).flatMap(({ code, path }) => {
+      const conflict = code === applyConflict.code ? findConflict(snapshot, path) : undefined;
+      return conflict === undefined ? [] : { object, snapshot, conflict };
+    });
+  });
+  return conflicts.slice(0, maxConflicts).flatMap(({ object, snapshot, conflict: { path, sent, managers } }) => {
+    const offers = listSimulatedFixes({ code: applyConflict.code, path, ordinal: 0, snapshot });
+    const fieldId = getFieldId(object, path);
+    const isByHand = managers.some((manager) => getManagerRole(snapshot, manager) === "hand");
+    return offers.flatMap(({ id, title, edits, drawback }): Resolution | readonly never[] => {
+      // A pinned value conflicts again at the owner's next write, so the verdict would promise too much.
+      if ((id !== mergeItems.id && id !== useLiveValue.id) || drawback === "pinsValue") return [];
+      const value = valueAtPath(simulateEdits([snapshot], edits)?.[0]?.object.value, path, snapshot.kind.type);
+      if (value === undefined) return [];
+      const row: ResolutionRow = {
+        id: `${id} ${fieldId}`,
+        fieldId,
+        // A quick fix stands beside its field, and need not name it.
+        title: title.includes(formatShortFieldPath(path.slice(-1))) ? title : `${formatShortFieldPath(path)}: ${title}`,
+        object: formatObjectKey(object.summary.key),
+        name: formatShortFieldPath(path),
+        state: drawback === undefined && !isByHand && onlyAddsTo(sent, value) ? "ticked" : "unticked",
+        reason: `set by ${formatOwnerNames(snapshot, managers)}`,
+      };
+      return { row, object, snapshot, field: { path, live: value, sent, managers, isMoving: false } };
+    });
+  });
+}
+
+/** Whether a list or map still has each of the file's entries. The server may have filled defaults into them. */
+function onlyAddsTo(sent: Value | undefined, value: Value): boolean {
+  if (isList(sent) && isList(value)) return sent.every((item) => value.some((other) => isSubsetOf(item, other)));
+  return isMap(sent) && isSubsetOf(sent, value);
+}
+
+/** Writes the ticked resolutions into the texts that `removal` produces. `files` includes the removal's edits. */
+export async function resolveConflicts(
+  scope: FixScope,
+  offered: readonly Resolution[],
+  removal: UnitRemoval,
+  tickedIds: readonly string[] | undefined,
+): Promise<Pick<UnitRemoval, "resolutions" | "files">> {
+  const isRemoved = ({ row, field }: Resolution): boolean =>
+    removal.fields.some(({ state, object, path }) => state === "ticked" && object === row.object && isAtOrBelow(field.path, path));
+  const { file, build } = scope;
+  const differsFromCommit = createCommitComparer(file, build);
+  // A rendering has no history of its own, so an item that the user has just removed looks like one that another manager added.
+  const mayUndoEdit = async ({ snapshot, object, field }: Resolution): Promise<boolean> =>
+    build !== undefined && (await differsFromCommit(snapshot, file.parts.indexOf(object.yamlDocument), field.path)) === true;
+  const chosen: Resolution[] = [];
+  for (const resolution of offered) {
+    const { id, fieldId, state } = resolution.row;
+    const isTicked = tickedIds?.includes(id) ?? (state === "ticked" && !(await mayUndoEdit(resolution)));
+    if (isTicked && !isRemoved(resolution) && !chosen.some(({ row }) => row.fieldId === fieldId)) chosen.push(resolution);
+  }
+  const { files, refusals } = await (build === undefined
+    ? writeIntoFile(scope, chosen, removal.files)
+    : writeIntoUnit(scope, build, chosen, removal.files));
+  // A removal solves its conflict, so a second row for that field would only be noise.
+  const resolutions = offered
+    .filter((resolution) => !isRemoved(resolution))
+    .map((resolution): ResolutionRow => {
+      const [{ row }, refusal] = [resolution, refusals.get(resolution)];
+      if (refusal !== undefined) return { ...row, state: "locked", reason: `${row.reason}; ${refusal}` };
+      return { ...row, state: chosen.includes(resolution) ? "ticked" : "unticked" };
+    });
+  return { resolutions, files };
+}
+
+interface WrittenResolutions {
+  readonly files: readonly FileEdits[];
+  /** Why a resolution could not be written. */
+  readonly refusals: ReadonlyMap<Resolution, string>;
+}
+
+function writeIntoFile(scope: FixScope, chosen: readonly Resolution[], earlierEdits: readonly FileEdits[]): WrittenResolutions {
+  const { context, file } = scope;
+  const refusals = new Map<Resolution, string>();
+  if (chosen.length === 0) return { files: earlierEdits, refusals };
+  const path = getPlanFileName(file);
+  let text = listEditedTexts(earlierEdits).get(path) ?? file.text;
+  for (const resolution of chosen) {
+    const edited = simulateEditedFile(context.analysis, file, text)(resolution.object);
+    const edits = edited && buildLiveValueEdits(edited.snapshot, resolution.field);
+    if (edited === undefined || edits === undefined) refusals.set(resolution, "its place in the file cannot be edited safely");
+    else text = applyEdits(text, shiftEdits(edits, edited.documentStart));
+  }
+  return { files: addTexts(scope, earlierEdits, new Map([[path, text]]), new Map([[path, file.text]])), refusals };
+}
+
+async function writeIntoUnit(
+  scope: FixScope,
+  build: UnitBuild,
+  chosen: readonly Resolution[],
+  earlierEdits: readonly FileEdits[],
+): Promise<WrittenResolutions> {
+  const { context } = scope;
+  const refusals = new Map<Resolution, string>();
+  if (chosen.length === 0) return { files: earlierEdits, refusals };
+  const { results, texts, textsBefore } = await keepLiveValues(
+    {
+      analysis: context.analysis,
+      build,
+      fileAt: (path, text) => findSourceFile(context, path, text),
+      earlierTexts: new Map([...collectUnrenderedTexts(context, build), ...listEditedTexts(earlierEdits)]),
+    },
+    chosen.map(({ object, snapshot, field }) => ({ snapshot, field, objectIndex: build.file.parts.indexOf(object.yamlDocument) })),
+  );
+  for (const [index, resolution] of chosen.entries()) {
+    const result = results[index];
+    if (result !== undefined && "reason" in result) refusals.set(resolution, result.reason);
+  }
+  return { files: addTexts(scope, earlierEdits, texts, textsBefore), refusals };
+}
+
+/** Adds new texts to the edits that they build on. */
+function addTexts(
+  { context }: FixScope,
+  earlierEdits: readonly FileEdits[],
+  texts: TextsByPath,
+  textsBefore: TextsByPath,
+): readonly FileEdits[] {
+  const filesByPath = new Map(earlierEdits.map((file) => [file.path, file]));
+  for (const [path, text] of texts) {
+    const originalText = filesByPath.get(path)?.text ?? textsBefore.get(path) ?? "";
+    if (text !== originalText) filesByPath.set(path, toFileEdits(context, path, originalText, text));
+  }
+  return [...filesByPath.values()];
+}

@@ -1,0 +1,164 @@
+/** "Remove Fields I Don't Own" for whole overlays, with saved live objects. test/cluster/removeUnowned.test.ts applies the results. */
+import { execFileSync } from "node:child_process";
+import path from "node:path";
+import { fileURLToPath, pathToFileURL } from "node:url";
+import { expect, onTestFinished, test } from "vitest";
+import { TextDocument } from "vscode-languageserver-textdocument";
+import { parse } from "yaml";
+import { type UnownedFieldsParams, type UnownedFieldsPreview, unownedFieldsRequest } from "../../../../shared/protocol/fixes.ts";
+import { cli } from "../../../support/cli.ts";
+import { folderWith } from "../../../support/folder.ts";
+import { sharedFieldFiles } from "../../../support/sharedFields.ts";
+import { startWire } from "../../../support/wire.ts";
+
+type Files = Readonly<Record<string, string>>;
+const read = (name: string): string => sharedFieldFiles[name] ?? expect.unreachable();
+
+function toEntry(manager: string, operation: string, spec: object, more: object = {}): object {
+  return { manager, operation, apiVersion: "apps/v1", fieldsType: "FieldsV1", fieldsV1: { "f:spec": spec }, ...more };
+}
+
+/** The live Deployment after the three programs have written. */
+function printLive(name: string, namespace: string, pool = "shop"): string {
+  const inContainer = (fields: object): object => ({ "f:containers": { 'k:{"name":"app"}': fields } });
+  const ownContainer = { ".": {}, "f:name": {}, "f:image": {}, "f:resources": { "f:requests": { "f:memory": {} } } };
+  const ownTemplate = { "f:metadata": { "f:labels": { "f:app": {} } }, "f:spec": inContainer(ownContainer) };
+  const managedFields = [
+    toEntry("kubectl", "Apply", { "f:selector": {}, "f:template": ownTemplate }),
+    toEntry("kube-controller-manager", "Update", { "f:replicas": {} }, { subresource: "scale" }),
+    toEntry("rightsizer", "Update", { "f:template": { "f:spec": inContainer({ "f:resources": { "f:requests": { "f:cpu": {} } } }) } }),
+    toEntry("spot-scheduler", "Update", { "f:template": { "f:spec": { "f:tolerations": {} } } }),
+  ];
+  const { spec, ...object } = parse(read("pay/base/deployment.yaml").replaceAll("pay", name).replace("100m", "250m"));
+  spec.template.spec.tolerations = [
+    { effect: "NoSchedule", key: "dedicated", operator: "Equal", value: pool },
+    { effect: "NoSchedule", key: "spot", operator: "Exists" },
+  ];
+  return JSON.stringify({ ...object, metadata: { name, namespace, uid: "1", managedFields }, spec: { ...spec, replicas: 5 } });
+}
+
+async function open(moreFiles: Files, name: string) {
+  const files = { ...sharedFieldFiles, ...moreFiles };
+  const { root } = folderWith(files);
+  const settings = { live: { files: ["live/**"] }, cluster: { connect: "off" } };
+  const editor = await startWire({ folderUri: pathToFileURL(root).href, trusted: true, connected: [], settings });
+  onTestFinished(() => editor.stop());
+  const uri = pathToFileURL(path.join(root, name)).href;
+  await editor.open(uri, files[name] ?? "");
+  return {
+    preview: (params: Partial<UnownedFieldsParams> = {}): Promise<UnownedFieldsPreview> =>
+      editor.connection.sendRequest(unownedFieldsRequest, { uri, ...params }),
+    /** The new text of each edited file. */
+    readEdited(preview: UnownedFieldsPreview): Files {
+      const editedFiles = [preview, ...(preview.furtherFiles ?? [])].filter(({ edits }) => edits.length > 0);
+      return Object.fromEntries(
+        editedFiles.map((file) => {
+          const fileName = path.relative(root, fileURLToPath(file.uri)).replaceAll(path.sep, "/");
+          return [fileName, TextDocument.applyEdits(TextDocument.create(file.uri, "yaml", 0, files[fileName] ?? ""), [...file.edits])];
+        }),
+      );
+    },
+  };
+}
+
+const listTicked = ({ fields, resolutions }: UnownedFieldsPreview) => [...fields, ...resolutions].filter(({ state }) => state === "ticked");
+const liveProd = { "live/prod.yaml": printLive("pay", "shop", "payments") };
+
+test.each(["prod/kustomization.yaml", "prod/placement.yaml", "base/deployment.yaml", "base/kustomization.yaml"])(
+  "the whole overlay is fixed from %s",
+  async (name) => {
+    const { preview, readEdited } = await open(liveProd, `pay/${name}`);
+    const shown = await preview();
+    expect(
+      listTicked(shown)
+        .map((row) => row.name)
+        .sort(),
+    ).toEqual(["containers[app].resources.requests.cpu", "replicas", "tolerations"]);
+    expect(shown.verdict).toEqual({ outcome: "succeeds", text: "After these edits, the apply of pay/prod will succeed" });
+    const edited = readEdited(shown);
+    expect(Object.keys(edited).sort()).toEqual(["pay/prod/kustomization.yaml", "pay/prod/placement.yaml"]);
+    expect(edited["pay/prod/placement.yaml"]).toContain("NoSchedule}\n      - {key: spot, operator: Exists, effect: NoSchedule}\n");
+  },
+);
+
+test("the verdict follows the ticks", async () => {
+  const { preview } = await open(liveProd, "pay/prod/kustomization.yaml");
+  const rows = listTicked(await preview());
+  const without = async (name: string) => (await preview({ ticked: rows.flatMap((row) => (row.name === name ? [] : row.id)) })).verdict;
+  for (const name of ["tolerations", "replicas"])
+    expect(await without(name)).toEqual({
+      outcome: "fails",
+      text: `After these edits, the apply of pay/prod will still fail with 1 conflict: ${name}`,
+    });
+  expect((await preview({ ticked: [] })).verdict.text).toMatch(/^Without an edit, .* 3 conflicts/);
+});
+
+test("a base of two overlays with conflicts asks which one, and the answer covers that overlay's other objects", async () => {
+  const moreFiles = {
+    ...liveProd,
+    "live/stage.yaml": printLive("pay", "stage"),
+    "live/cart.yaml": printLive("cart", "stage"),
+    "pay/stage/cart.yaml": read("plain/cart.yaml"),
+    "pay/stage/kustomization.yaml": `${read("pay/stage/kustomization.yaml")}  - cart.yaml\n`,
+  };
+  const { preview, readEdited } = await open(moreFiles, "pay/base/deployment.yaml");
+  const { choices = [] } = (await preview()) as { choices?: readonly { unit: string; name: string }[] };
+  expect(choices.map(({ name }) => name)).toEqual(["pay/prod", "pay/stage"]);
+  const shown = await preview({ unit: choices[1]?.unit ?? "" });
+  expect(shown.verdict.text).toBe("After these edits, the apply of pay/stage will succeed");
+  expect(Object.keys(readEdited(shown)).sort()).toEqual(["pay/stage/cart.yaml", "pay/stage/kustomization.yaml"]);
+});
+
+test("an object whose live state is unknown keeps the verdict from being an all-clear", async () => {
+  const { preview } = await open(
+    {
+      "live/cart.yaml": printLive("cart", "shop"),
+      "two.yaml": `${read("plain/cart.yaml")}---\napiVersion: v1\nkind: ConfigMap\nmetadata: {name: other, namespace: shop}\n`,
+    },
+    "two.yaml",
+  );
+  expect((await preview()).verdict.outcome).toBe("notChecked");
+});
+
+test("a list that the user has changed too is merged in its own style, and the heading says that it needs force", async () => {
+  const { spec, ...object } = parse(read("plain/policy.yaml"));
+  const entry = (manager: string, operation: string, fields: object) =>
+    toEntry(manager, operation, fields, { apiVersion: object.apiVersion });
+  const managedFields = [entry("kubectl", "Apply", { "f:podSelector": {} }), entry("monitoring", "Update", { "f:ingress": {} })];
+  const ingress = [...spec.ingress, { from: [{ podSelector: { matchLabels: { app: "scraper" } } }] }];
+  const live = JSON.stringify({ ...object, metadata: { ...object.metadata, uid: "1", managedFields }, spec: { ...spec, ingress } });
+  const text = `${read("plain/policy.yaml")}    - from: [{podSelector: {matchLabels: {app: refunds}}}]\n`;
+  const { preview, readEdited } = await open({ "live/policy.yaml": live, "plain/policy.yaml": text }, "plain/policy.yaml");
+  const shown = await preview();
+  expect(shown.resolutions.map(({ state, title }) => `${state} ${title}`)).toEqual([
+    expect.stringMatching(/^ticked ingress: Merge: add scraper/),
+    expect.stringMatching(/^unticked .*undoes your edit/),
+  ]);
+  expect(shown.verdict).toEqual({ outcome: "fails", text: expect.stringContaining("must be forced once") });
+  expect(readEdited(shown)["plain/policy.yaml"]?.split("\n").sort()).toEqual(
+    `${text}    - from: [{podSelector: {matchLabels: {app: scraper}}}]\n`.split("\n").sort(),
+  );
+  expect((await preview({ ticked: [shown.resolutions[1]?.id ?? ""] })).verdict.outcome).toBe("succeeds");
+});
+
+test("the command line makes the same edits, and prints the verdict", async () => {
+  const { root } = folderWith({ ...sharedFieldFiles, ...liveProd });
+  const { stderr } = await cli("fix --unowned --write -k pay/prod --live live", { cwd: root });
+  expect(stderr).toContain("Use the live value of tolerations (adds spot)\nAfter these edits, the apply of pay/prod will succeed\n");
+  expect(stderr).not.toContain("kept tolerations");
+  expect((await cli("check -k pay/prod --live live", { cwd: root })).code).toBe(0);
+});
+
+test("an item that the user has removed from an overlay since the last commit is not put back unasked", async () => {
+  const { root, write } = folderWith({ ...sharedFieldFiles, ...liveProd });
+  const git = (...args: readonly string[]) =>
+    execFileSync("git", ["-c", "user.name=t", "-c", "user.email=t@example.test", ...args], { cwd: root });
+  write("pay/prod/placement.yaml", `${read("pay/prod/placement.yaml")}      - {key: spot, operator: Exists, effect: NoSchedule}\n`);
+  git("init", "--quiet");
+  git("add", ".");
+  git("commit", "--quiet", "--message=Add the overlay");
+  write("pay/prod/placement.yaml", read("pay/prod/placement.yaml"));
+  const { stdout, stderr } = await cli("fix --unowned -k pay/prod --live live", { cwd: root });
+  expect(stdout).not.toContain("spot");
+  expect(stderr).toContain("will still fail with 1 conflict: tolerations. To take a live value, use --keep-live PATH");
+});
