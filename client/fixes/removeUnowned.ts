@@ -51,9 +51,12 @@ export function registerFixCommands(host: FeatureHost): void {
   });
 
   function showFields(answer: UnownedFieldsPreview): void {
-    const { verdict, summary } = answer;
+    const { verdict, summary, resolutions } = answer;
+    const resolvedIds = new Set(resolutions.flatMap(({ state, fieldId }) => (state === "ticked" ? fieldId : [])));
+    const hasOpenChoice = resolutions.some(({ state, fieldId }) => state === "unticked" && !resolvedIds.has(fieldId));
+    const hint = verdict.outcome === "fails" && hasOpenChoice ? " Tick a row for each conflict." : "";
     items = buildFieldItems(answer);
-    view.message = escapeUiText(`${symbolsByOutcome[verdict.outcome]} ${verdict.text}. ${summary}`);
+    view.message = escapeUiText(`${symbolsByOutcome[verdict.outcome]} ${verdict.text}.${hint} ${summary}`);
     treeChangeEmitter.fire();
   }
 

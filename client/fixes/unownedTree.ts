@@ -34,11 +34,11 @@ export function buildFieldItems({ fields, resolutions }: UnownedFieldsPreview): 
     const checkboxOrLock = row.state === "locked" ? { iconPath: new vscode.ThemeIcon("lock") } : { checkboxState: toCheckboxState([row]) };
     return { id: row.id, label, description, tooltip: `${label}\n${description}`, ...checkboxOrLock, fieldIds: [row.id], children: [] };
   };
-  /** The ways to settle one field stand together, and exclude each other. */
+  /** The ways to settle one field stand together and exclude each other. Those that keep the field come first. */
   const listAlternatives = (fieldId: string): readonly UnownedFieldItem[] => {
     const field = listedFields.get(fieldId);
     const removals = field === undefined ? [] : [toItem(field, `Remove ${field.name}`)];
-    const alternatives = [...removals, ...resolutions.filter((row) => row.fieldId === fieldId).map((row) => toItem(row, row.title))];
+    const alternatives = [...resolutions.filter((row) => row.fieldId === fieldId).map((row) => toItem(row, row.title)), ...removals];
     const ids = alternatives.flatMap(({ fieldIds }) => fieldIds);
     return alternatives.map((item) => ({ ...item, excludedIds: ids.filter((id) => id !== item.id) }));
   };
