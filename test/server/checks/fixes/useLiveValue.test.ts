@@ -111,7 +111,7 @@ test.each([
   [
     "flow style",
     " [{ key: spot, operator: Exists }, { key: gone }, { key: gpu }]\n",
-    ' [{ key: gpu }, {key: new, value: "on"}, { key: spot, operator: Exists }]\n',
+    ' [{ key: gpu }, { key: new, value: "on" }, { key: spot, operator: Exists }]\n',
   ],
   [
     "the text after the list is kept",
