@@ -29,13 +29,16 @@ export function listEarlierValues({ earlier, committed, kind }: Snapshot, path: 
   return [...(earlier?.() ?? []).toReversed(), ...(committed?.() ?? [])].map((manifest) => valueAtPath(manifest, path, kind.type) ?? null);
 }
 
-/** Whether the field differs from the last apply, the text as opened or the last commit. An edited export of the live object counts too. */
+/**
+ * Whether the field differs from the last apply or the last commit. Without a commit, the text as opened stands in: it may be an edit that
+ * was discarded since. An edited export of the live object counts too.
+ */
 export function isEditedByUser(snapshot: Snapshot, path: FieldPath): boolean {
   const { object, kind, live, earlier, committed } = snapshot;
   const [version, liveVersion] = [object.value, getUpToDateLiveObject(live)].map((value) => stringAt(value, "metadata", "resourceVersion"));
   if (version !== undefined && version === liveVersion) return true;
   const value = valueAtPath(object.value, path, kind.type) ?? null;
-  return [readRecordedManifest(snapshot), earlier?.()[0], committed?.()[0]].some(
+  return [readRecordedManifest(snapshot), committed?.()[0] ?? earlier?.()[0]].some(
     (manifest) => manifest !== undefined && !equalValues(valueAtPath(manifest, path, kind.type) ?? null, value),
   );
 }

@@ -1,4 +1,4 @@
-/** Messages for the Field Ownership view, Check Workspace, and findings in closed files. */
+/** Messages for the Changes view, Check Workspace, and findings in closed files. */
 import type { LiveObjectResponse, NotificationType, RequestType } from "../messages.ts";
 import type { FileLocation, PreviewTarget } from "./preview.ts";
 
@@ -18,7 +18,7 @@ export const changesTreeRequest: RequestType<Record<string, never>, ChangesTree 
 export interface ChangesTree {
   /** Such as "since origin/main · prod-eu". */
   readonly header: string;
-  /** The number of failures and data losses. */
+  /** The number of failures and data losses that the changes cause. */
   readonly harmCount: number;
   readonly nodes: readonly OwnershipTreeNode[];
 }
@@ -42,7 +42,7 @@ export interface OwnershipTreeNode {
   /** The icon of a node without an outcome. */
   readonly icon?: "warning" | "checking" | "connect" | "run";
   /** What a click does, in place of revealing `source`. */
-  readonly runs?: "preview" | "connect" | "download" | "checkWorkspace";
+  readonly runs?: "preview" | "connect" | "refresh" | "chooseBase" | "download" | "checkWorkspace";
   readonly source?: FileLocation;
   readonly target?: PreviewTarget;
   /** For an object node: whether the object exists in the cluster, and so has field managers to list. */
@@ -51,6 +51,8 @@ export interface OwnershipTreeNode {
   readonly isOwn?: boolean;
   /** For a field node that exists only in the live object: the field's path in that object. */
   readonly livePath?: readonly string[];
+  /** For a group: whether it starts unfolded. */
+  readonly isExpanded?: boolean;
   readonly children?: readonly OwnershipTreeNode[];
 }
 

@@ -31,7 +31,7 @@ import type { ObjectDifference, ObjectVersions } from "./objectVersions.ts";
 import { markUntouchedGaps } from "./untouchedGaps.ts";
 import { findUnusedValues } from "./unusedValues.ts";
 
-export interface BaseComparison {
+export interface BaseComparison extends Pick<OwnershipService, "planFormerUnit" | "listEditedObjects"> {
   /** Completes the prediction of a unit, before it is run. */
   refine(unit: ApplyUnit, prediction: PredictedUnit): Promise<PredictedUnit>;
   /** Applies the backstop, and sets `inputChanges` and `isPreexisting`. `hasStates` is `PlanOptions.states`. */
@@ -118,7 +118,20 @@ export function createBaseComparison(sides: Sides, changes: UnitChanges, findClu
     return [...new Set(checked.unapplied?.map(({ note }) => note))].reduce(withNote, checked);
   }
 
+  async function planFormerUnit(unit: ApplyUnit): Promise<Plan | undefined> {
+    const former = findFormerUnit(unit);
+    if (former === undefined) return undefined;
+    const selection = getOrAddSelection(base, former);
+    const planner = findClusterView === undefined ? base : withSimulatedCluster(base, selection, findClusterView(unit));
+    return toPlan(runUnit((await planSelectedUnit(planner, selection, {})).plan));
+  }
+
   return {
+    planFormerUnit,
+    async listEditedObjects(unit) {
+      const versions = await records.findVersions(unit);
+      return versions && new Set(versions.differences.keys());
+    },
     async refine(unit, prediction) {
       if (!affectedIds.has(unit.id) || prediction.placement?.runsHere === false) return prediction;
       const versions = findClusterView && prediction.objects.length > 0 ? await records.findVersions(unit) : undefined;
@@ -128,12 +141,7 @@ export function createBaseComparison(sides: Sides, changes: UnitChanges, findClu
       return { ...plan, findings: [...plan.findings, ...(await getOrCompute(valueFindingsById, unit.id, () => checkValues(unit)))] };
     },
     async completePlan(ownPlan, hasStates) {
-      const former = findFormerUnit(ownPlan.unit);
-      const planBase = memoize(async ({ unit }: Plan): Promise<Plan | undefined> => {
-        if (findClusterView === undefined || former === undefined) return undefined;
-        const selection = getOrAddSelection(base, former);
-        return toPlan(runUnit((await planSelectedUnit(withSimulatedCluster(base, selection, findClusterView(unit)), selection, {})).plan));
-      });
+      const planBase = memoize(async ({ unit }: Plan) => (findClusterView === undefined ? undefined : planFormerUnit(unit)));
       const inputChanges = await listInputChanges(sides, ownPlan);
       const withInputs = inputChanges.length === 0 ? ownPlan : { ...ownPlan, inputChanges };
       const plan = await holdAgainstRenderings(withInputs, hasStates, () => planBase(ownPlan));

@@ -209,6 +209,8 @@ export function createOwnershipService(workspace: Workspace, serviceOptions: Ser
       for (const run of await commit.finish(commitContext, referenceContext)) if (!signal?.aborted) yield* finish(run);
     },
     accountForFiles: async (request) => (await baseComparison?.accountForFiles(request)) ?? [],
+    planFormerUnit: async (unit) => baseComparison?.planFormerUnit(unit),
+    listEditedObjects: async (unit) => baseComparison?.listEditedObjects(unit),
     applyScope(plan, accepted = []) {
       const { source } = plan.unit;
       const listAccepted = (file: string): readonly string[] => (path.isAbsolute(file) && files.getRules(file)?.outOfScope) || [];

@@ -1,6 +1,6 @@
 /**
- * Gives a session's open files their verdicts from the plan of the user's changes. A file that those do not affect keeps its own, and its
- * own findings are shown at once in any case.
+ * Gives a session a store of plans, tells that what changes, and answers for open files with what stands there. A file's own findings are
+ * shown at once in any case.
  */
 
 import path from "node:path";
@@ -10,11 +10,13 @@ import type { StatusBarState } from "../../../shared/messages.ts";
 import { removesObject } from "../../checks/rules/removals/removesObject.ts";
 import type { WorkspaceOptions } from "../../commit/planner/workspaces.ts";
 import { isWithin } from "../../io/files/findFiles.ts";
-import type { Plan } from "../../unit/types/plan.ts";
 import type { ShownFinding } from "../../unit/types/session.ts";
-import { checkingStatus, describeChangeStatus } from "../queries/changeStatus.ts";
+import { checkingStatus, describeStandingStatus } from "../queries/changeStatus.ts";
 import type { Session } from "../session/model.ts";
-import { agreeOnObjects, listChangePlans, selectFilePlans } from "../views/changes/filePlans.ts";
+import type { StandingFinder } from "../store/model.ts";
+import { createPlanStore } from "../store/planStore.ts";
+import { findFileStanding, isKnownToCheck, isKnownToCommit, listStandingCheckPlans } from "../store/standing.ts";
+import { listChangePlans } from "../views/changes/filePlans.ts";
 import { type FindingRevision, followEdit, identifyFinding, reviseFindings } from "../views/changes/findings.ts";
 import { addPlannedFixes } from "../views/changes/fixes.ts";
 import { groupByDocument, type LensesByDocument, listChangeLenses, listOutdatedLenses } from "../views/changes/lenses.ts";
@@ -51,17 +53,30 @@ export function withChanges(session: Session, getOptions: () => WorkspaceOptions
   function announce(uris: readonly string[]): void {
     for (const listener of listeners) listener(uris);
   }
-  tracker.onChange(() => announce([...filesByUri.keys()]));
-  const listPlans = ({ file }: FollowedFile): readonly Plan[] => selectFilePlans(listChangePlans(tracker.get()), file);
+  const findOpenText = (wanted: string): string | undefined => [...filesByUri.values()].find(({ file }) => file === wanted)?.text;
+  const store = createPlanStore({ session, changes: tracker, findOpenText });
+  store.onChange(() => announce([...filesByUri.keys()]));
+
+  function createStandingFinder(uri: string): StandingFinder | undefined {
+    const file = filesByUri.get(uri)?.file;
+    const snapshot = store.getSnapshot();
+    if (file === undefined || !(snapshot.changes.isOutdated || isKnownToCommit(snapshot, file))) return undefined;
+    return (ownPlans) => findFileStanding(store.getSnapshot(), file, ownPlans);
+  }
 
   async function getDiagnostics(uri: string): Promise<readonly ShownFinding[]> {
+    const followed = filesByUri.get(uri);
+    const isChecked = followed !== undefined && isKnownToCheck(store.getSnapshot(), followed.file);
+    const ownPlans = isChecked ? await session.getPlans(uri, { objectFindings: false }) : [];
     const ownFindings = await session.getDiagnostics(uri);
-    const [followed, changes] = [filesByUri.get(uri), tracker.get()];
-    if (followed === undefined || (changes.comparisons.length === 0 && !changes.isOutdated)) return ownFindings;
+    const snapshot = store.getSnapshot();
+    const [{ changes }, checkPlans] = [snapshot, listStandingCheckPlans(snapshot, ownPlans)];
+    if (followed === undefined || (changes.comparisons.length + checkPlans.length === 0 && !changes.isOutdated)) return ownFindings;
     const { file, text, revision: lastRevision } = followed;
+    const plans = checkPlans.length === 0 ? listChangePlans(changes) : [...listChangePlans(changes), ...checkPlans];
     const revision = changes.isOutdated
       ? lastRevision && { ...lastRevision, ...followEdit(lastRevision, text) }
-      : { ...reviseFindings(ownFindings, listChangePlans(changes), file, text), ownIds: new Set(ownFindings.map(identifyFinding)) };
+      : { ...reviseFindings(ownFindings, plans, file, text), ownIds: new Set(ownFindings.map(identifyFinding)) };
     if (revision !== undefined) followed.revision = revision;
     // Another unit may take the object over, so a new deletion waits for the plan.
     const isKept = (finding: ShownFinding, id = identifyFinding(finding)): boolean =>
@@ -74,21 +89,13 @@ export function withChanges(session: Session, getOptions: () => WorkspaceOptions
     const followed = filesByUri.get(uri);
     if (followed === undefined) return ownStatus;
     if (holdBack(followed)) return ownStatus && checkingStatus;
+    const { snapshot, ...standing } = await store.readFile(uri, followed.file);
+    if (standing.source !== "pending") {
+      followed.hadStatus = standing.plans.length > 0;
+      return describeStandingStatus(followed.file, standing, ownStatus, snapshot.changes);
+    }
     const failsByItself = ownStatus?.icon === "fails" && (await getDiagnostics(uri)).some(({ severity }) => severity === "error");
-    const changes = tracker.get();
-    if (changes.isOutdated) return failsByItself || (ownStatus === undefined && !followed.hadStatus) ? ownStatus : checkingStatus;
-    const plans = listPlans(followed);
-    const status = describeChangeStatus(plans, changes);
-    followed.hadStatus = status !== undefined;
-    const problem = changes.comparisons.find((comparison) => comparison.problem !== undefined)?.problem;
-    if (status === undefined) return ownStatus && problem !== undefined && !failsByItself ? withProblem(ownStatus, problem) : ownStatus;
-    if (status.icon === "dataLoss" || ownStatus === undefined) return { ...status, ...(ownStatus?.canMove && { canMove: true }) };
-    if (failsByItself && status.icon !== "fails") return ownStatus;
-    const ownPlans = await session.getPlans(uri, { objectFindings: false });
-    if (ownPlans.some(({ objects }) => objects.some(({ verified }) => verified?.accepted === false)) && ownStatus.icon === "fails")
-      return ownStatus;
-    const hasSameAnswer = status.icon === ownStatus.icon && plans.every((plan) => ownPlans.some((own) => agreeOnObjects(own, plan)));
-    return hasSameAnswer ? ownStatus : { ...status, ...(ownStatus.canMove && { canMove: true }) };
+    return failsByItself || (ownStatus === undefined && !followed.hadStatus) ? ownStatus : checkingStatus;
   }
 
   async function followFirstReads(uri: string, followed: FollowedFile): Promise<void> {
@@ -110,25 +117,25 @@ export function withChanges(session: Session, getOptions: () => WorkspaceOptions
   return {
     ...session,
     changes: tracker,
+    store,
     getDiagnostics,
     getStatus,
+    hoverAt: (uri, offset) => session.hoverAt(uri, offset, createStandingFinder(uri)),
+    menuAt: (uri, offset) => session.menuAt(uri, offset, createStandingFinder(uri)),
     async fixesAt(uri, range) {
       const ownFixes = await session.fixesAt(uri, range);
       const followed = filesByUri.get(uri);
-      return followed === undefined || tracker.get().isOutdated
-        ? ownFixes
-        : addPlannedFixes(ownFixes, listPlans(followed), followed, range);
+      if (followed === undefined) return ownFixes;
+      return addPlannedFixes(ownFixes, (await store.readFile(uri, followed.file)).plans, followed, range);
     },
     async getLenses(uri) {
       const ownLenses = await session.getLenses(uri);
       const followed = filesByUri.get(uri);
       if (followed === undefined) return ownLenses;
       if (holdBack(followed)) return listOutdatedLenses(ownLenses, new Map(), followed.text);
-      const ownPlans =
-        !tracker.get().isOutdated && listPlans(followed).length > 0 ? await session.getPlans(uri, { objectFindings: false }) : [];
-      if (tracker.get().isOutdated) return listOutdatedLenses(ownLenses, followed.lenses ?? new Map(), followed.text);
-      const plans = listPlans(followed);
-      const lenses = plans.length === 0 ? ownLenses : listChangeLenses(followed, plans, ownLenses, ownPlans);
+      const standing = await store.readFile(uri, followed.file);
+      if (standing.source === "pending") return listOutdatedLenses(ownLenses, followed.lenses ?? new Map(), followed.text);
+      const lenses = listChangeLenses(followed, standing, ownLenses);
       followed.lenses = groupByDocument(lenses, followed.text);
       return lenses;
     },
@@ -140,6 +147,7 @@ export function withChanges(session: Session, getOptions: () => WorkspaceOptions
       filesByUri.set(uri, followed);
       void followFirstReads(uri, followed);
       // The editor may have restored an unsaved text.
+      store.check.onOpen(file, text);
       tracker.invalidate("disk");
     },
     change(uri, text, version) {
@@ -148,6 +156,7 @@ export function withChanges(session: Session, getOptions: () => WorkspaceOptions
       if (followed === undefined) return;
       Object.assign(followed, { text, version });
       editedText = text;
+      store.check.onEdit(followed.file);
       tracker.invalidate("edit");
     },
     save(uri) {
@@ -156,11 +165,16 @@ export function withChanges(session: Session, getOptions: () => WorkspaceOptions
     },
     close(uri) {
       session.close(uri);
-      if (filesByUri.delete(uri)) tracker.invalidate("disk");
+      const followed = filesByUri.get(uri);
+      if (followed === undefined) return;
+      filesByUri.delete(uri);
+      store.check.onClose(followed.file);
+      tracker.invalidate("disk");
     },
     filesChanged(changedPaths) {
       const files = changedPaths?.filter((file) => !file.split(path.sep).includes(".git"));
       if (files?.length !== 0) session.filesChanged(files);
+      if (files !== undefined) store.check.onDiskChange(files);
       // Without paths, the cause is a download, and saved live objects need not be in Git.
       tracker.invalidate(files === undefined || files.some(session.holdsLiveObjects) ? "cluster" : "disk");
     },
@@ -198,13 +212,4 @@ function holdBack(followed: FollowedFile): boolean {
 /** Leaves out the settings that no plan depends on. */
 function describeSettings({ settings, folders }: WorkspaceOptions): string {
   return JSON.stringify([settings, folders], (key, value: unknown) => (/^(?:owners|verify)\./.test(key) ? undefined : value));
-}
-
-/** The file's own verdict says nothing about the other units, so it gets no tick. */
-function withProblem({ icon, text, tooltip }: StatusBarState, problem: string): StatusBarState {
-  return {
-    icon: icon === "unchanged" ? "information" : icon,
-    text: `${text} · changes not checked`,
-    tooltip: `${tooltip}\nYour changes were not checked as a whole: ${problem}`,
-  };
 }

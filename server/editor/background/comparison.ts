@@ -31,6 +31,7 @@ import { type ClusterFailures, createClusterFailures } from "./clusterFailures.t
 import { addSupplements, findSupplements, hasCheckedObject, isIncomplete } from "./fallback.ts";
 import { type KeptWorkspace, keepWorkspace } from "./keptWorkspace.ts";
 import type { ChangesQueries, Comparison } from "./model.ts";
+import { markOldProblems } from "./oldProblems.ts";
 import { classifyInSlices, yieldToTyping } from "./yielding.ts";
 
 export interface ComparisonRequest {
@@ -276,7 +277,7 @@ export function createComparisonPlanner(root: string): ComparisonPlanner {
       return plans;
     }
     // The plan stops between units. A signal would also cut predictions short, which could then not be kept.
-    const plans = await analyze({ onProgress: () => signal.throwIfAborted() });
+    const plans = await markOldProblems(await analyze({ onProgress: () => signal.throwIfAborted() }), service, cache, signal);
     return { plans, isSimulated, accountForFiles: service.accountForFiles, planUnit: (id, planOptions) => analyze(planOptions, id) };
   }
 

@@ -21,6 +21,8 @@ export interface Comparison {
   readonly uncheckedFiles?: readonly ChangedFile[];
   /** Why there are no plans although files may have changed. */
   readonly problem?: string;
+  readonly clusterProblem?: string;
+  readonly coversOnlyUnpushed?: true;
 }
 
 export interface Changes {
@@ -33,8 +35,8 @@ export interface Changes {
 export interface ChangesQueries {
   /** Returns the latest plan without waiting. */
   get(): Changes;
-  /** Resolves once the plan is current. */
-  whenCurrent(): Promise<Changes>;
+  /** Resolves once the plan is current. `isUrgent`: a plan that is due does not wait for a pause in typing. */
+  whenCurrent(isUrgent?: boolean): Promise<Changes>;
   /** Plans one of the affected units again, with details, as part of the same commit. */
   planUnit(unitId: string, options: PlanOptions): Promise<Plan | undefined>;
   /** Calls the listener when the plan becomes outdated or current. */

@@ -126,8 +126,11 @@ export function createChangeTracker({ getOptions, listOpenTexts, isHalfTyped, ha
     if (cause === "edit" || timer === undefined) timer = setTimeout(cause === "edit" ? runUnlessHalfTyped : run, debounceMs);
   }
 
-  async function whenCurrent(): Promise<Changes> {
-    if (due.plan || running !== undefined) await new Promise<void>((resolve) => waiting.push(resolve));
+  async function whenCurrent(isUrgent = false): Promise<Changes> {
+    if (isDisposed || (!due.plan && running === undefined)) return changes;
+    const done = new Promise<void>((resolve) => waiting.push(resolve));
+    if (isUrgent) void run();
+    await done;
     return changes;
   }
 
@@ -148,7 +151,7 @@ export function createChangeTracker({ getOptions, listOpenTexts, isHalfTyped, ha
     get: () => changes,
     onChange: (listener) => void listeners.push(listener),
     async planUnit(unitId, options) {
-      await whenCurrent();
+      await whenCurrent(true);
       const plans = await Promise.all([...plannersByRoot.values()].map((planner) => planner.planUnit(unitId, options)));
       return plans.find((plan) => plan !== undefined);
     },

@@ -5,12 +5,11 @@ import { explainErrorRequest, liveObjectByNameRequest } from "../../../shared/pr
 import { createErrorExplainer, noErrorRecognizedMessage } from "../../commit/explain/explainErrors.ts";
 import type { Session } from "../session/model.ts";
 import { toFilePaths } from "./editorSettings.ts";
-import { handleRequest, type LspHandlerContext, notifyClient, requestFailed, toAbortSignal } from "./feature.ts";
-import type { PlanStore } from "./planStore.ts";
+import { getStore, handleRequest, type LspHandlerContext, notifyClient, requestFailed, toAbortSignal } from "./feature.ts";
 
 const maxObjectsOpenedByName = 32;
 
-export function handleExplanations(context: LspHandlerContext, getStore: (session: Session) => PlanStore): void {
+export function handleExplanations(context: LspHandlerContext): void {
   /**
    * Each object opened by name is backed by a stub manifest with only its identity, so that consent and watches work as for any open file.
    */
@@ -31,7 +30,7 @@ export function handleExplanations(context: LspHandlerContext, getStore: (sessio
   handleRequest(context, explainErrorRequest, requestFailed, async (session, { text, uris }, token) => {
     const explainer = createErrorExplainer(text);
     if (explainer === undefined) return { problem: noErrorRecognizedMessage };
-    for await (const plan of getStore(session).planFiles(toFilePaths(uris), { ...explainer.planOptions, signal: toAbortSignal(token) }))
+    for await (const plan of getStore(session).check.planFiles(toFilePaths(uris), { ...explainer.planOptions, signal: toAbortSignal(token) }))
       explainer.addPlan(plan);
     return { errors: explainer.explain() };
   });

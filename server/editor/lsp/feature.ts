@@ -3,6 +3,7 @@ import type { CancellationToken, Connection } from "vscode-languageserver";
 import type { TextDocument } from "vscode-languageserver-textdocument";
 import type { NotificationType, RequestType } from "../../../shared/messages.ts";
 import type { Session } from "../session/model.ts";
+import type { PlanStore } from "../store/planStore.ts";
 import type { ClientAbilities } from "./abilities.ts";
 
 export interface LspHandlerContext {
@@ -27,6 +28,11 @@ export function handleRequest<Params, Result>(
   connection.onRequest(method, (params: Params, token: CancellationToken) =>
     answer<unknown>(token, fallback, (session) => handler(session, params, token)),
   );
+}
+
+export function getStore({ store }: Session): PlanStore {
+  if (store === undefined) throw new Error("Only a session that follows changes has a store of plans");
+  return store;
 }
 
 /** A failure to send is logged. */

@@ -16,7 +16,6 @@ import {
   type WorkspaceFolder,
 } from "vscode-languageserver";
 import { TextDocument } from "vscode-languageserver-textdocument";
-import { memoize } from "../../../shared/fieldpath/collections.ts";
 import {
   applyFixRequest,
   approvedClustersNotification,
@@ -57,12 +56,11 @@ import {
   toFilePaths,
 } from "./editorSettings.ts";
 import { handleExplanations } from "./explain.ts";
-import { handleRequest, type LspHandlerContext, notifyClient, requestFailed, toAbortSignal } from "./feature.ts";
+import { getStore, handleRequest, type LspHandlerContext, notifyClient, requestFailed, toAbortSignal } from "./feature.ts";
 import { formatHoverLinks } from "./hoverLinks.ts";
 import { createConnectionLog } from "./log.ts";
 import { handleNavigation } from "./navigation.ts";
 import { registerFieldOwnerHandlers } from "./owners.ts";
-import { createPlanStore } from "./planStore.ts";
 import { handlePreviews } from "./preview.ts";
 import {
   toBeforeAfterPreview,
@@ -143,10 +141,9 @@ export function registerHandlers(
   handleCodeActions(context);
   handleNavigation(context, () => listWorkspaceRoots(folders));
   registerFieldOwnerHandlers(context);
-  const getPlanStore = memoize((session: Session) => createPlanStore(session, context));
-  handlePreviews(context, getPlanStore);
-  handleUnitViews(context, getPlanStore);
-  handleExplanations(context, getPlanStore);
+  handlePreviews(context);
+  handleUnitViews(context);
+  handleExplanations(context);
 
   // Document synchronization.
   const skippedUris = new Set(client.options.leftAlone);
@@ -261,7 +258,8 @@ export function registerHandlers(
       const mayBeFolder = ({ type, uri }: FileEvent): boolean =>
         type === FileChangeType.Deleted && !/\.\w+$|\/(?:\.git|node_modules)\//.test(uri);
       session.filesChanged(changes.some(mayBeFolder) ? undefined : files);
-      if (getPlanStore(session).invalidate(files)) notifyClient(context, liveObjectsStaleNotification, { uris: [] });
+      // The session takes a deleted folder for a change of any file, and is told of no path.
+      if (changes.some(mayBeFolder)) getStore(session).check.onDiskChange(files);
     }),
   );
   const pullSettings = async () => (client.supportsConfiguration ? requestSettings(connection, folders, log) : undefined);

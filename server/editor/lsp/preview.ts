@@ -7,19 +7,28 @@ import { joinCommandsToRunFirst } from "../../unit/analysis/commandFixes.ts";
 import { getViewFindingId, getViewObjectId, toUri } from "../../unit/plan/viewIds.ts";
 import type { Plan } from "../../unit/types/plan.ts";
 import type { Session } from "../session/model.ts";
-import { buildPreview, createDetailedPlanOptions, selectPreviewObjects } from "../views/preview.ts";
-import { handleRequest, type LspHandlerContext, requestFailed } from "./feature.ts";
-import type { PlanStore } from "./planStore.ts";
+import { buildPreview, selectPreviewObjects } from "../views/preview.ts";
+import { toFilePath } from "./editorSettings.ts";
+import { getStore, handleRequest, type LspHandlerContext, requestFailed } from "./feature.ts";
 import { toProtocolEdits } from "./protocol.ts";
 
 const choiceOutdatedMessage = "This choice is no longer available: the source or the live object has changed";
 
-export function handlePreviews(context: LspHandlerContext, getStore: (session: Session) => PlanStore): void {
+export function handlePreviews(context: LspHandlerContext): void {
   const { connection, documents } = context;
-  const planPreview = (session: Session, params: PreviewApplyParams): Promise<readonly Plan[]> =>
-    getStore(session).planTarget(params, (plansWithoutDetails) =>
-      createDetailedPlanOptions(selectPreviewObjects(plansWithoutDetails, params).map(({ planned }) => getViewObjectId(planned.object))),
-    );
+  const findOpenDocument = (file: string): TextDocument | undefined => [...documents.values()].find(({ uri }) => (toFilePath(uri) ?? uri) === file);
+
+  function planPreview(session: Session, target: PreviewApplyParams): Promise<readonly Plan[]> {
+    context.subscribeToLiveChanges(target.uri);
+    return getStore(session).planTarget({
+      target,
+      file: toFilePath(target.uri) ?? "",
+      // A preview that is open already follows the user's typing, and waits for a pause in it.
+      isUrgent: target.shown === undefined,
+      selectObjectIds: (plans) => selectPreviewObjects(plans, target).map(({ planned }) => getViewObjectId(planned.object)),
+      details: { fixes: true },
+    });
+  }
 
   handleRequest(context, previewApplyRequest, requestFailed, async (session, request) => {
     const { uri, position } = request;
@@ -42,7 +51,7 @@ export function handlePreviews(context: LspHandlerContext, getStore: (session: S
 
     const documentChanges: TextDocumentEdit[] = [];
     for (const { path, text, edits } of [{ path: fix.file, text: fix.text, edits: fix.edits }, ...furtherFiles]) {
-      const openDocument = getStore(session).findOpenDocument(path);
+      const openDocument = findOpenDocument(path);
       const document = openDocument ?? TextDocument.create(toUri(path), "yaml", 0, await getStore(session).readText(path));
       const isCurrent = text === undefined ? selectedObject.plan.texts.isCurrent(path, document.getText()) : text === document.getText();
       if (!isCurrent) return { problem: choiceOutdatedMessage };

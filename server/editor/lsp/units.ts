@@ -1,4 +1,4 @@
-/** Handles the requests of the Field Ownership and Changes views and the Check Workspace command, and lists the findings in closed files. */
+/** Handles the requests of the Changes view and the Check Workspace command, and lists the findings in closed files. */
 
 import { deserializePath } from "../../../shared/fieldpath/pathElement.ts";
 import { liveObjectsStaleNotification, statusNotification } from "../../../shared/messages.ts";
@@ -12,6 +12,7 @@ import {
   checkProgressNotification,
   checkWorkspaceRequest,
   fieldManagerTreeRequest,
+  type OpenFilesParams,
   type OwnershipTreeNode,
   treeNodeLiveObjectRequest,
   unitProblemsRequest,
@@ -27,16 +28,16 @@ import type { ShownFinding } from "../../unit/types/session.ts";
 import type { Changes } from "../background/model.ts";
 import { describeHarmfulChanges } from "../queries/changeStatus.ts";
 import type { Session } from "../session/model.ts";
+import type { UnitWithPlans } from "../store/model.ts";
 import { listChangePlans } from "../views/changes/filePlans.ts";
 import { buildChangesTree } from "../views/changes/tree.ts";
 import { buildManagerTree } from "../views/managerTree.ts";
-import { createDetailedPlanOptions, type PreviewedObject, selectPreviewObjects } from "../views/preview.ts";
-import { buildUnitTree } from "../views/unitTree.ts";
+import { type PreviewedObject, selectPreviewObjects } from "../views/preview.ts";
+import { buildUnitTree, createNote } from "../views/unitTree.ts";
 import { toFilePath, toFilePaths } from "./editorSettings.ts";
-import { handleRequest, type LspHandlerContext, notifyClient, requestFailed } from "./feature.ts";
-import type { PlanStore } from "./planStore.ts";
+import { getStore, handleRequest, type LspHandlerContext, notifyClient, requestFailed } from "./feature.ts";
 
-export function handleUnitViews(context: LspHandlerContext, getStore: (session: Session) => PlanStore): void {
+export function handleUnitViews(context: LspHandlerContext): void {
   const { connection, clientAbilities } = context;
 
   /** Makes the extension's views ask again, and sends the status of all changes. */
@@ -46,29 +47,43 @@ export function handleUnitViews(context: LspHandlerContext, getStore: (session: 
     notifyClient(context, liveObjectsStaleNotification, { uris: [] });
   }
   if (clientAbilities.isOwnExtension)
-    context.enqueue(({ changes }) => changes?.onChange(() => context.enqueue(() => announceChanges(changes.get()))));
+    context.enqueue(({ store }) => store?.onChange(() => context.enqueue(() => announceChanges(store.getSnapshot().changes))));
 
   async function planObject(session: Session, target: PreviewTarget): Promise<PreviewedObject | undefined> {
-    const options = { ...createDetailedPlanOptions([target.object ?? ""]), fixes: false, locations: true };
-    return selectPreviewObjects(await getStore(session).planTargetCached(target, options), target)[0];
+    context.subscribeToLiveChanges(target.uri);
+    const plans = await getStore(session).planTarget({
+      target,
+      file: toFilePath(target.uri) ?? "",
+      isUrgent: false,
+      selectObjectIds: () => [target.object ?? ""],
+      details: { locations: true },
+    });
+    return selectPreviewObjects(plans, target)[0];
   }
 
-  handleRequest(context, changesTreeRequest, null, async ({ changes }) => (changes && buildChangesTree(changes.get())) ?? null);
-  handleRequest(context, applyUnitTreeRequest, [requestFailedNode], async (session, { tabs, previewed }) =>
-    buildUnitTree(await getStore(session).listUnitResults([...tabs, ...previewed])),
-  );
+  function listResults(session: Session, { tabs, previewed }: OpenFilesParams): Promise<readonly UnitWithPlans[]> {
+    for (const uri of [...tabs, ...previewed]) context.subscribeToLiveChanges(uri);
+    return getStore(session).listUnitResults([...tabs, ...previewed]);
+  }
+
+  handleRequest(context, changesTreeRequest, null, async (session) => buildChangesTree(getStore(session).getSnapshot().changes) ?? null);
+  handleRequest(context, applyUnitTreeRequest, [requestFailedNode], async (session, openFiles) => {
+    const units = buildUnitTree(await listResults(session, openFiles));
+    const { problem } = getStore(session).getSnapshot().check;
+    return problem === undefined ? units : [createNote("gap", "Other units not checked", { description: problem, outcome: "notChecked" }), ...units];
+  });
   handleRequest(context, fieldManagerTreeRequest, [], async (session, target) => {
     const previewedObject = await planObject(session, target);
     return previewedObject === undefined ? [] : buildManagerTree(previewedObject.plan, previewedObject.planned, target);
   });
   handleRequest(context, unitProblemsRequest, [], async (session, { tabs, previewed }) => {
-    const results = await getStore(session).listUnitResults([...tabs, ...previewed]);
+    const results = await listResults(session, { tabs, previewed });
     const openFileFindingKeys = new Set<string>();
     for (const uri of tabs) {
       for (const finding of await session.getDiagnostics(uri))
         openFileFindingKeys.add(getFindingKey(finding, finding.unitName ?? toFilePath(uri) ?? uri));
     }
-    const changePlans = session.changes === undefined ? [] : listChangePlans(session.changes.get());
+    const changePlans = listChangePlans(getStore(session).getSnapshot().changes);
     const [changedIds, tabFiles] = [new Set(changePlans.map(({ unit }) => unit.id)), new Set(tabs.map(toFilePath))];
     const otherPlans = results.flatMap(({ unit, sourcedPlans }) => (changedIds.has(unit.id) ? [] : sourcedPlans.map(({ plan }) => plan)));
     return foldProblems([...changePlans, ...otherPlans]).flatMap((plan) =>
@@ -110,7 +125,7 @@ export function handleUnitViews(context: LspHandlerContext, getStore: (session: 
     token.onCancellationRequested(() => abortController.abort());
     const onProgress = (done: number, total: number): void =>
       void connection.sendNotification(checkProgressNotification, { done, total }).catch(() => abortController.abort());
-    const plans = await getStore(session).planAndStoreFiles(toFilePaths(uris), { signal: abortController.signal, onProgress });
+    const plans = await getStore(session).check.run(toFilePaths(uris), { signal: abortController.signal, onProgress });
     if (token.isCancellationRequested) return `cancelled after ${formatCount(plans.length, "unit")}, so the results are incomplete`;
     return formatActionCounts(countActions(plans)) || "no Kubernetes objects found";
   });

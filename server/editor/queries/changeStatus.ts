@@ -1,40 +1,83 @@
-/** The status item by the plan of the user's changes. */
+/** The status item by the plans of the commit. It counts what the user's changes cause, and the problems of the active file. */
 import type { StatusBarState } from "../../../shared/messages.ts";
 import { toSanitizedLine } from "../../../shared/ownership/words.ts";
+import { listFindings } from "../../unit/plan/summary.ts";
 import { getUnitName, prefixUnitName } from "../../unit/plan/verdicts.ts";
 import type { Plan } from "../../unit/types/plan.ts";
 import type { Changes } from "../background/model.ts";
+import type { FileStanding } from "../store/model.ts";
 import { listChangePlans } from "../views/changes/filePlans.ts";
+import { countBlockers, describeBlockers, describeOldProblems, isOldError, selectCausedByChanges } from "../views/changes/ownProblems.ts";
 import { describePlanStatus, rankIcon } from "./statusItem.ts";
 
 export const checkingStatus: StatusBarState = { icon: "checking", text: "checking…", tooltip: "Finding out what your changes will do" };
 
-/** The status of a file with these plans, which leads with the most urgent. */
-export function describeChangeStatus(plans: readonly Plan[], { comparisons }: Changes): StatusBarState | undefined {
-  const statuses = plans
-    .map((plan) => {
-      const { verdict, ...status } = describePlanStatus([plan]);
-      const isNamed = verdict !== undefined && status.icon !== "unchanged" && status.icon !== "dataLoss";
-      return { ...status, text: toSanitizedLine(prefixUnitName(isNamed ? getUnitName(plan) : undefined, status.text)) };
-    })
-    .sort((a, b) => rankIcon(a) - rankIcon(b));
-  const [first, ...others] = statuses;
-  if (first === undefined) return undefined;
-  const further = others.filter(({ icon }) => icon !== "unchanged");
-  const changingCount = further.filter(({ icon }) => icon === "fails" || icon === "changes").length;
-  const uncheckedCount = first.icon === "changes" ? further.length - changingCount : 0;
-  const extras = [changingCount > 0 ? `${changingCount} more` : [], uncheckedCount > 0 ? `${uncheckedCount} not checked` : []];
-  const ref = comparisons.find(({ isSimulated }) => isSimulated)?.ref;
-  const caveat = ref === undefined ? [] : `Compared with ${ref}: other managers' fields were not seen. Click to connect`;
-  return {
-    ...first,
-    text: [first.text, ...(first.icon === "dataLoss" ? [] : extras.flat())].join(" · "),
-    tooltip: [first.tooltip, further.slice(0, 3).map(({ text }) => text), caveat].flat().join("\n"),
-  };
+/** The status of an open file whose standing is known. `ownStatus` is that of its own plans. */
+export function describeStandingStatus(
+  file: string,
+  { source, plans }: FileStanding,
+  ownStatus: StatusBarState | undefined,
+  changes: Changes,
+): StatusBarState | undefined {
+  const status = describeChangeStatus(plans, changes, file);
+  if (status === undefined) return ownStatus && withCoverage(ownStatus, changes);
+  // An open file's own status has more detail, but cannot tell which problems are old.
+  const saysTheSame = source === "own" && status.icon !== "dataLoss" && !listFindings(plans).some(isOldError);
+  if (ownStatus !== undefined && saysTheSame && rankIcon(ownStatus) <= rankIcon(status)) return withCoverage(ownStatus, changes);
+  return withCoverage({ ...status, ...(ownStatus?.canMove && { canMove: true }) }, changes);
 }
 
 /** The status of all changes if they fail or lose data, for the times when the active file does not say so. */
 export function describeHarmfulChanges(changes: Changes): StatusBarState | undefined {
   const status = changes.isOutdated ? undefined : describeChangeStatus(listChangePlans(changes), changes);
   return status?.icon === "fails" || status?.icon === "dataLoss" ? status : undefined;
+}
+
+function describeUnitStatus(plan: Plan, activeFile: string | undefined): StatusBarState {
+  const shownPlan = selectCausedByChanges(plan, ({ file }) => file === activeFile);
+  const { verdict, ...status } = describePlanStatus([shownPlan]);
+  const name = (text: string): string => toSanitizedLine(prefixUnitName(getUnitName(plan), text));
+  if (status.icon === "dataLoss") return status;
+  const blockerCount = countBlockers(shownPlan);
+  if (blockerCount > 0) return { ...status, text: name(`your change is ${describeBlockers(blockerCount)}`) };
+  const omittedCount = listFindings([plan]).filter(isOldError).length - listFindings([shownPlan]).filter(isOldError).length;
+  if (omittedCount === 0) return verdict === undefined || status.icon === "unchanged" ? status : { ...status, text: name(status.text) };
+  // The apply as a whole still fails, so it gets no tick.
+  const oldProblems = describeOldProblems(omittedCount);
+  if (shownPlan.objects.length + shownPlan.findings.length === 0) return { ...status, icon: "information", text: name(oldProblems) };
+  const icon = status.icon === "unchanged" ? "information" : status.icon;
+  return { ...status, icon, text: name(status.text), tooltip: `${status.tooltip}\nNot counted: ${oldProblems}` };
+}
+
+/** Leads with the most urgent of the plans. */
+function describeChangeStatus(plans: readonly Plan[], { comparisons }: Changes, activeFile?: string): StatusBarState | undefined {
+  const [first, ...others] = plans.map((plan) => describeUnitStatus(plan, activeFile)).sort((a, b) => rankIcon(a) - rankIcon(b));
+  if (first === undefined) return undefined;
+  const further = others.filter(({ icon }) => icon !== "unchanged");
+  const changingCount = further.filter(({ icon }) => icon === "fails" || icon === "changes").length;
+  const uncheckedCount = first.icon === "changes" ? further.length - changingCount : 0;
+  const extras = [changingCount > 0 ? `${changingCount} more` : [], uncheckedCount > 0 ? `${uncheckedCount} not checked` : []];
+  const { ref, clusterProblem } = comparisons.find(({ isSimulated }) => isSimulated) ?? {};
+  const nextStep = clusterProblem === undefined ? "Click to connect" : toSanitizedLine(`No cluster: ${clusterProblem}`);
+  const caveat = ref === undefined ? [] : `Compared with ${ref}: other managers' fields were not seen. ${nextStep}`;
+  return {
+    ...first,
+    text: [first.text, first.icon === "dataLoss" ? [] : extras, clusterProblem === undefined ? [] : "no cluster"].flat(2).join(" · "),
+    tooltip: [first.tooltip, further.slice(0, 3).map(({ text }) => text), caveat].flat().join("\n"),
+  };
+}
+
+/** Adds what the plan of the changes leaves out. If that plan has failed, nothing is known of the other units, so there is no tick. */
+function withCoverage(status: StatusBarState, { comparisons }: Changes): StatusBarState {
+  const { icon, text, tooltip } = status;
+  const problem = comparisons.find((comparison) => comparison.problem !== undefined)?.problem;
+  if (problem !== undefined && icon !== "fails" && icon !== "dataLoss")
+    return {
+      ...status,
+      icon: icon === "unchanged" ? "information" : icon,
+      text: `${text} · changes not checked`,
+      tooltip: `${tooltip}\nYour changes were not checked as a whole: ${problem}`,
+    };
+  if (!comparisons.some(({ coversOnlyUnpushed }) => coversOnlyUnpushed)) return status;
+  return { ...status, tooltip: `${tooltip}\nPushed commits are not covered: choose the base in the Changes view` };
 }

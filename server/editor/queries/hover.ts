@@ -25,13 +25,18 @@ import { listLeaveLinks } from "../../unit/queries/leaveFields.ts";
 import { outlineFileUnits } from "../../unit/queries/plans.ts";
 import type { DryRunReport } from "../../unit/types/plan.ts";
 import type { LocatedFix, LocatedHover } from "../../unit/types/session.ts";
+import type { StandingFinder } from "../store/model.ts";
+import { findCoveringPlan } from "../store/standing.ts";
+import { listFindings } from "../../unit/plan/summary.ts";
+import { removesObject } from "../../checks/rules/removals/removesObject.ts";
+import { getObjectId } from "../../repository/deployers/objectId.ts";
 
 /** The longest that a hover waits for a live object. */
 const hoverWaitMs = 250;
 /** How many differences between a dry run and the prediction a hover lists. */
 const maxDryRunDetails = 5;
 
-export async function findHover(context: QueryContext, uri: string, offset: number): Promise<LocatedHover | undefined> {
+export async function findHover(context: QueryContext, uri: string, offset: number, findStanding?: StandingFinder): Promise<LocatedHover | undefined> {
   const { analysis, builds, sources, verifications, waitUntilReadyWhileTyping, findBuildAt, findObjectPositionAt } = context;
   const { openFiles, live } = sources;
   await waitUntilReadyWhileTyping();
@@ -39,7 +44,7 @@ export async function findHover(context: QueryContext, uri: string, offset: numb
   const overlay = file && chooseOverlayForHover(context, file, offset);
   const build = overlay ?? (file && findBuildAt(file, offset));
   const removalHover = file && findDeletedObjectsHover(context, file, build, offset);
-  if (removalHover !== undefined) return removalHover;
+  if (file !== undefined && removalHover !== undefined && mayRemoveObjects(context, file, findStanding)) return removalHover;
   const overrideHover = file && build && buildOverriddenValueHover(context, build, file, offset);
   if (overrideHover !== undefined) return overrideHover;
   const position = file && (overlay ? findRenderedFieldAt(analysis, overlay, file, offset) : findObjectPositionAt(file, offset));
@@ -54,7 +59,7 @@ export async function findHover(context: QueryContext, uri: string, offset: numb
   }
   if (openFiles.get(uri) !== file || file.version !== version) return undefined;
   const isLineRemovable = !isRenderedPosition(position) || position.isInDeclaringFile;
-  const request = { isLineRemovable, describeVerdict: () => describeVerdictOf(context, file, object) };
+  const request = { isLineRemovable, describeVerdict: () => describeVerdictOf(context, file, object, findStanding) };
   const hover = buildObjectHover(context, object, position.offset, request, findUnitProblem(builds.listUnits(file)));
   if (build !== undefined && hover !== undefined && isRenderedPosition(position)) {
     const fixes = listFixesInScope({ context, file, build }, position.range, false);
@@ -91,11 +96,23 @@ function findDeletedObjectsHover(
   return hover !== undefined && build !== undefined && hasErrorAt(analysis, build, file, offset) ? undefined : hover;
 }
 
+/** Another unit may take over what the file's own plans delete. */
+function mayRemoveObjects(context: QueryContext, file: OpenFile, findStanding: StandingFinder | undefined): boolean {
+  const standing = findStanding?.(outlineFileUnits(context, file).map(({ plan }) => plan));
+  return standing?.source !== "commit" || listFindings(standing.plans).some(({ code }) => code === removesObject.code);
+}
+
 /** States the result for an object of the file or of one of its builds. */
-function describeVerdictOf(context: QueryContext, file: OpenFile, object: LocatedObject): string | undefined {
+function describeVerdictOf(context: QueryContext, file: OpenFile, object: LocatedObject, findStanding?: StandingFinder): string | undefined {
   const units = outlineFileUnits(context, file);
   const unit = units.find(({ build }) => (build?.file ?? file) === object.file);
   const planned = unit?.plan.objects.find((candidate) => candidate.object === object.summary.key);
+  const standing = findStanding?.(units.map(({ plan }) => plan));
+  if (standing?.source === "pending" && planned?.action !== "fail") return "Checking…";
+  const commitPlan = unit && standing?.source === "commit" ? findCoveringPlan(standing.plans, unit.plan) : undefined;
+  const plannedInCommit = commitPlan?.objects.find((candidate) => getObjectId(candidate.object) === getObjectId(object.summary.key));
+  if (standing !== undefined && commitPlan !== undefined && plannedInCommit !== undefined)
+    return describeObjectVerdict(plannedInCommit, [commitPlan, ...standing.plans.filter((plan) => plan !== commitPlan)]);
   const otherPlans = units.flatMap((other) => (other === unit || other.relation === "candidate" ? [] : other.plan));
   return unit && planned && describeObjectVerdict(planned, [unit.plan, ...otherPlans]);
 }

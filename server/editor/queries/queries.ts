@@ -23,14 +23,14 @@ export function createEditorQueries(context: QueryContext): Omit<EditorQueries, 
   const noObject = { problem: noObjectHereMessage };
   return {
     getStatus: (uri) => withFile(uri, undefined, (file) => describeFileStatus(context, file)),
-    menuAt: (uri, offset) => withFile(uri, undefined, (file) => buildStatusMenu(context, file, offset)),
+    menuAt: (uri, offset, findStanding) => withFile(uri, undefined, (file) => buildStatusMenu(context, file, offset, findStanding)),
     getLenses: (uri) => withFile(uri, [], (file) => listLenses(context, file)),
     ownersIn: (uri, range) => withFile(uri, [], (file) => listLineOwners(context, file, range)),
     fixesAt: (uri, range) => withFile(uri, [], (file) => listQuickFixes(context, file, range)),
     // On save or "Fix all", typing counts as finished, so the word last typed is checked too.
     getFixAll: (uri, isExplicit) => withFile(uri, undefined, (file) => findFixAll(context, file, isExplicit), true),
     getUnownedFields: (uri, removalOptions) => getUnownedFields(context, uri, removalOptions),
-    hoverAt: (uri, offset) => findHover(context, uri, offset),
+    hoverAt: (uri, offset, findStanding) => findHover(context, uri, offset, findStanding),
     getDiagnostics: (uri) => listDiagnostics(context, uri),
     async getRulesProblems(uri) {
       const file = openFiles.get(uri);

@@ -22,9 +22,10 @@ import { toFileLocation, toUri } from "../../unit/plan/viewIds.ts";
 import type { QueryContext } from "../../unit/queries/context.ts";
 import { outlineFileUnits, planOpenFile } from "../../unit/queries/plans.ts";
 import type { LiveStatus, Plan } from "../../unit/types/plan.ts";
+import type { StandingFinder } from "../store/model.ts";
 import { describeFileStatus, listUnitStatuses, needsHelmReleaseChoice } from "./unitStatus.ts";
 
-export async function buildStatusMenu(context: QueryContext, file: OpenFile, offset: number): Promise<StatusMenu> {
+export async function buildStatusMenu(context: QueryContext, file: OpenFile, offset: number, findStanding?: StandingFinder): Promise<StatusMenu> {
   const { builds, sources } = context;
   const [build, plans] = [builds.getBuild(file), planOpenFile(context, file)];
   const [candidate] = listBuilds(builds.listUnits(file), "candidate");
@@ -42,6 +43,9 @@ export async function buildStatusMenu(context: QueryContext, file: OpenFile, off
   // A shared base or a values file may have no object of its own, but its findings still come from a comparison.
   const liveStates = plans.flatMap(({ objects }) => objects.flatMap((planned) => planned.live ?? []));
   const comparedLive = live ?? liveStates.find((state) => "source" in state) ?? liveStates[0];
+  const standing = findStanding?.(plans);
+  const cluster = comparedLive === undefined ? await sources.clusters.resolveTarget(target) : undefined;
+  const connectedContext = cluster !== undefined && "connected" in cluster && cluster.connected ? cluster.context : undefined;
   return {
     ...(icon === "question" && { opensAt: snapshot === undefined ? "overlay" : "appliedBy" }),
     ...((icon === "unreachable" || icon === "notConnected") && { opensAt: "comparedWith" }),
@@ -52,9 +56,9 @@ export async function buildStatusMenu(context: QueryContext, file: OpenFile, off
     ...(snapshot && { appliedBy: buildAppliedByRow(snapshot, findManagerComment(file, build, object), rules) }),
     ...(release && live?.state === "live" && live.source.from === "cluster" && { release }),
     ...listOverlayChoices(context, file),
-    ...listStatusMenuErrors(plans),
+    ...listStatusMenuErrors(standing?.source === "commit" ? standing.plans : plans),
     comparedWith: {
-      text: toSanitizedLine(describeComparisonTarget(comparedLive, snapshot !== undefined)),
+      text: toSanitizedLine(connectedContext ?? describeComparisonTarget(comparedLive, snapshot !== undefined)),
       ...findKubeContext(comparedLive),
       contexts: await sources.clusters.listContexts(target),
       insteadOf: target.insteadOf ?? target.context ?? "",

@@ -22,18 +22,22 @@ import type {
 } from "../../unit/types/session.ts";
 import type { RemoveUnownedFieldsOptions, UnownedFieldRemoval } from "../../unit/types/unowned.ts";
 import type { ChangesQueries } from "../background/model.ts";
+import type { StandingFinder } from "../store/model.ts";
+import type { PlanStore } from "../store/planStore.ts";
 
 /** The editor's session: it takes changes, and answers questions about open files. */
 export interface Session extends SessionHost, EditorQueries {
   /** The plan of the user's Git changes. Only the editor's session has one. */
   readonly changes?: ChangesQueries;
+  /** The plans that the editor's surfaces read. A session has it together with `changes`. */
+  readonly store?: PlanStore;
 }
 
-/** Answers questions about open files, always for the latest text. */
+/** Answers questions about open files, always for the latest text. Without `findStanding`, a file's own plans stand. */
 export interface EditorQueries extends ObjectQueries {
   getDiagnostics(uri: string): Promise<readonly ShownFinding[]>;
   /** Returns the hover at an offset. Waits at most 250 ms for a live object that has not been read yet. */
-  hoverAt(uri: string, offset: number): Promise<LocatedHover | undefined>;
+  hoverAt(uri: string, offset: number, findStanding?: StandingFinder): Promise<LocatedHover | undefined>;
   /** The field managers of the lines in a range, at most one entry per line. */
   ownersIn(uri: string, range: Range): Promise<readonly LocatedFieldOwners[]>;
   /** The object that the text at an offset contributes to. */
@@ -65,7 +69,7 @@ export interface EditorQueries extends ObjectQueries {
   /** Returns the status item's content; undefined if the file has no Kubernetes objects. */
   getStatus(uri: string): Promise<StatusBarState | undefined>;
   /** Returns the status bar item's menu for a cursor at `offset`; undefined if the file is not open. */
-  menuAt(uri: string, offset: number): Promise<StatusMenu | undefined>;
+  menuAt(uri: string, offset: number, findStanding?: StandingFinder): Promise<StatusMenu | undefined>;
   /** The cluster that a file is compared with, as its kubeconfig describes it. */
   getTarget(uri: string): Promise<TargetClusterResponse>;
 }

@@ -1,5 +1,5 @@
 /**
- * Builds the lower levels of the Field Ownership tree view: an object's field managers and the fields that each owns, whether or not the
+ * Builds the lower levels of the Changes view: an object's field managers and the fields that each owns, whether or not the
  * source files set them.
  */
 

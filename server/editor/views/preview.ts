@@ -12,7 +12,8 @@ import { applyConflict } from "../../checks/rules/ownership/applyConflict.ts";
 import { countActions, formatActionCounts, isUnitFailure } from "../../unit/plan/summary.ts";
 import { describeObjectVerdict, getPlaceName, getUnitName } from "../../unit/plan/verdicts.ts";
 import { getViewFindingId, getViewObjectId, makeIdsUnique, toFileLocation } from "../../unit/plan/viewIds.ts";
-import type { Plan, PlannedFinding, PlannedFix, PlannedObject, PlanOptions } from "../../unit/types/plan.ts";
+import type { Plan, PlannedFinding, PlannedFix, PlannedObject } from "../../unit/types/plan.ts";
+import { isComparedWithBase } from "./unitTree.ts";
 
 /** The number of diffs is limited, because each opens two documents. Further objects can be previewed one by one from the tree view. */
 const maxPreviewDiffs = 100;
@@ -38,12 +39,6 @@ export function selectPreviewObjects(plans: readonly Plan[], { object, shown = [
   const getSortRank = ({ id, planned }: PreviewedObject): number =>
     shown.includes(id) ? shown.indexOf(id) - shown.length : Number(planned.action !== "fail") + Number(planned.action !== "delete") / 2;
   return selectedObjects.sort((a, b) => getSortRank(a) - getSortRank(b)).slice(0, maxPreviewDiffs);
-}
-
-/** Returns plan options that compute the expensive details (states, fixes, snapshots) for these objects only. */
-export function createDetailedPlanOptions(objectIds: readonly string[]): PlanOptions {
-  const wantedIds = new Set(objectIds);
-  return { states: true, fixes: true, snapshots: true, detailsFor: ({ object }) => wantedIds.has(getViewObjectId(object)) };
 }
 
 export function buildPreview(plans: readonly Plan[], params: PreviewApplyParams): ApplyPreview | LiveObjectUnavailable {
@@ -79,7 +74,7 @@ function summarizeUnitActions(plans: readonly Plan[], unitNames: string, shownCo
   if (totalCount === 1) return [];
   return [
     `${scopeLabel}: ${formatActionCounts(countsByAction)}${gap === undefined ? "" : ` (${gap.reason})`}`,
-    ...(omittedCount > 0 ? [`Not shown: ${formatCount(omittedCount, "more object")}. Preview them from the Field Ownership view`] : []),
+    ...(omittedCount > 0 ? [`Not shown: ${formatCount(omittedCount, "more object")}. Preview them from the Changes view`] : []),
   ];
 }
 
@@ -95,11 +90,8 @@ function buildObjectDiff({ id, plan, planned }: PreviewedObject, plans: readonly
   const isUnitNamed = !isLoss && planned.action !== "create" && planned.notChecked === undefined;
   const relatedPlans = plan.isPartial ? [plan] : [plan, ...plans.filter((otherPlan) => otherPlan !== plan)];
   const verdictText = `${isLoss ? "⚠ " : ""}${describeObjectVerdict(planned, relatedPlans, isUnitNamed ? unitName : undefined)}`;
-  const place = getPlaceName(planned);
   const { states, caption } = chooseDiffRightSide(planned);
   const { verified } = planned;
-  // A CRD from a chart's crds/ is planned without a live state.
-  const isAbsent = planned.action === "create" || planned.live?.state === "absent";
   const { before, after, commentLines } = composeDiff(states, {
     summary: [
       reconcileWithDryRun(verdictText, planned),
@@ -108,7 +100,7 @@ function buildObjectDiff({ id, plan, planned }: PreviewedObject, plans: readonly
         ? []
         : [...splitServerMessage(verified.summary), ...(verified.object === undefined ? verified.details : [])]),
     ],
-    captions: [`${isAbsent ? "Does not exist yet" : "Live"}${place ? ` (${place})` : ""}`, caption],
+    captions: [describeLeftSide(planned), caption],
     comments: findings.map((finding) => ({ path: finding.path, text: formatFindingAsDiffComment(finding, planned) })),
   });
   const problems = findings.map(
@@ -121,6 +113,15 @@ function buildObjectDiff({ id, plan, planned }: PreviewedObject, plans: readonly
     }),
   );
   return { id, title: formatObjectTitle(planned), before, after, problems: problems.sort((a, b) => a.line - b.line) };
+}
+
+function describeLeftSide(planned: PlannedObject): string {
+  const { action, live } = planned;
+  const place = getPlaceName(planned);
+  // A CRD from a chart's crds/ is planned without a live state.
+  const isAbsent = action === "create" || live?.state === "absent";
+  if (isComparedWithBase(planned)) return `${isAbsent ? "Not in" : "As deployed from"} ${place} (no cluster was read)`;
+  return `${isAbsent ? "Does not exist yet" : "Live"}${place ? ` (${place})` : ""}`;
 }
 
 /** Splits a text that ends in the API server's message. The server lists a manager's conflicts as `- .path`, and they stay on its line. */

@@ -1,11 +1,11 @@
-/** The upper levels of the Field Ownership view: units, and their objects with what the apply does to each. */
+/** The rows of the open files and of Check Workspace: units, and their objects with what the apply does to each. */
 import { memoize } from "../../../shared/fieldpath/collections.ts";
 import { formatCount, formatObjectKey, toSanitizedLine } from "../../../shared/ownership/words.ts";
 import type { OwnershipTreeNode } from "../../../shared/protocol/units.ts";
 import { actionLabels, formatActionCounts, isUnitFailure, rankByUrgency, summarize } from "../../unit/plan/summary.ts";
 import { getViewObjectId, makeIdsUnique, toFileLocation, toUri } from "../../unit/plan/viewIds.ts";
 import type { Gap, Plan, PlannedObject } from "../../unit/types/plan.ts";
-import type { UnitWithPlans } from "./unitResults.ts";
+import type { UnitWithPlans } from "../store/model.ts";
 
 export function buildUnitTree(results: readonly UnitWithPlans[]): readonly OwnershipTreeNode[] {
   const unitNodes = results.map(buildUnitNode).filter(({ children = [] }) => children.length > 0);
@@ -32,7 +32,7 @@ function buildUnitNode({ unit, sourcedPlans }: UnitWithPlans): OwnershipTreeNode
 }
 
 function buildObjectNode(plan: Plan, plannedObject: PlannedObject, openUri: string | undefined): OwnershipTreeNode {
-  const { object, action, findings, notChecked, live } = plannedObject;
+  const { object, action, findings, notChecked } = plannedObject;
   const id = getViewObjectId(object);
   const errors = findings.filter(({ severity }) => severity === "error");
   const source = toFileLocation(plan, errors[0] ?? plannedObject);
@@ -51,14 +51,20 @@ function buildObjectNode(plan: Plan, plannedObject: PlannedObject, openUri: stri
     outcome: action,
     source,
     target: { uri: openUri ?? source.uri, unit: plan.unit.id, object: id },
-    isLive: !isSimulated(plan) && (live === undefined || live.state === "live"),
+    isLive: hasManagers(plan, plannedObject),
   };
 }
 
-/** Whether the plan compares with what a revision deploys, whose field managers are not the real ones. */
-const isSimulated = memoize(({ objects }: Plan): boolean =>
-  objects.some(({ live }) => live !== undefined && "source" in live && live.source.from === "cluster" && live.source.isSimulated),
-);
+/** Whether an object is compared with what a revision deploys, whose field managers are not the real ones. */
+export function isComparedWithBase({ live }: PlannedObject): boolean {
+  return live !== undefined && "source" in live && live.source.from === "cluster" && live.source.isSimulated === true;
+}
+
+const isSimulated = memoize(({ objects }: Plan): boolean => objects.some(isComparedWithBase));
+
+export function hasManagers(plan: Plan, { live, action }: PlannedObject): boolean {
+  return !isSimulated(plan) && (live === undefined ? action !== "create" : live.state === "live");
+}
 
 export function createNote(id: string, label: string, properties: Partial<OwnershipTreeNode> = {}): OwnershipTreeNode {
   return { id, kind: "note", label: toSanitizedLine(label), ...properties, description: toSanitizedLine(properties.description ?? "") };

@@ -11,14 +11,17 @@ export function mayBePreexisting({ code, severity, dataLoss, verdict }: PlanFind
   return (severity === "warning" || severity === "information") && dataLoss !== true && verdict !== "fails" && code !== unusedFile.code;
 }
 
-/** `basePlan` applies the base to itself. */
+/** Identifies a finding by what it says, which stays the same when its line moves. */
+export function identifyAcrossRevisions({ code, object, path, detail }: PlanFinding): string {
+  return JSON.stringify([code, object?.kind, object?.namespace, object?.name, printPath(path), detail]);
+}
+
+/** `basePlan` applies the base to itself, or to the cluster of `plan`. */
 export function markPreexisting(plan: Plan, basePlan: Plan): Plan {
-  const getKey = ({ code, object, path, detail }: PlanFinding): string =>
-    JSON.stringify([code, object?.kind, object?.namespace, object?.name, printPath(path), detail]);
-  const formerKeys = new Set(listFindings([basePlan]).map(getKey));
+  const formerKeys = new Set(listFindings([basePlan]).map(identifyAcrossRevisions));
   function mark<F extends PlanFinding>(finding: F, isApplied: boolean): F {
     const happensNow = isApplied && /change|data/i.test(finding.verdict);
-    return mayBePreexisting(finding) && !happensNow && formerKeys.has(getKey(finding)) ? { ...finding, isPreexisting: true } : finding;
+    return mayBePreexisting(finding) && !happensNow && formerKeys.has(identifyAcrossRevisions(finding)) ? { ...finding, isPreexisting: true } : finding;
   }
   return {
     ...plan,

@@ -298,6 +298,8 @@ export interface PlannedFinding extends Finding, SourceLocation {
   readonly causeValue?: DisablingChartValue["causeValue"] | undefined;
   /** Set if the base of the change has this finding too. */
   readonly isPreexisting?: true;
+  /** Set by the editor for an error that the base has too, if it keeps one of the user's changes from being applied. */
+  readonly blocksChange?: true;
   /** The finding's quick fixes, in menu order. Present if `PlanOptions.fixes` is set, and for a finding of the commit. */
   readonly fixes?: readonly PlannedFix[];
   /** For a loss of data in the editor's plan of a change. */
@@ -470,6 +472,10 @@ export interface OwnershipService {
   ): AsyncIterable<Plan>;
   /** Says what became of each changed file that is or could be deployment input. Empty without a base. */
   accountForFiles(request: FileAccountRequest): Promise<readonly ChangedFile[]>;
+  /** Plans a unit as the base has it, against the same cluster. Undefined without a base, or if the unit is new. */
+  planFormerUnit(unit: ApplyUnit): Promise<Plan | undefined>;
+  /** Lists the ids of a unit's objects that differ from the base. Undefined if that is not known. */
+  listEditedObjects(unit: ApplyUnit): Promise<ReadonlySet<string> | undefined>;
   /** Puts out of scope what `.field-ownership.yaml` accepts, and these further causes and kinds. */
   applyScope(plan: Plan, accepted?: readonly string[]): Plan;
   dispose(): void;

@@ -1,8 +1,7 @@
 /** Plans a recorded commit in each way that the product offers, since all of them must give the answer of the whole run. */
 import { deepStrictEqual, doesNotMatch, match, strictEqual } from "node:assert";
 import { join, relative } from "node:path";
-import type { LspHandlerContext } from "../../../server/editor/lsp/feature.ts";
-import { createPlanStore } from "../../../server/editor/lsp/planStore.ts";
+import { createPlanStore } from "../../../server/editor/store/planStore.ts";
 import type { Session } from "../../../server/editor/session/model.ts";
 import { openSession } from "../../../server/editor/session/openSession.ts";
 import { manifestExtensions } from "../../../server/io/files/inputNames.ts";
@@ -105,14 +104,15 @@ function withSession<T>(
 
 function checkWorkspace(commit: Commit, context: PlanningContext): Promise<readonly Answers[]> {
   return withSession(commit, context, false, async (session, root) => {
-    const store = createPlanStore(session, { documents: new Map() } as Partial<LspHandlerContext> as LspHandlerContext);
+    const store = createPlanStore({ session, findOpenText: () => undefined });
     const files = Object.keys(commit.files).flatMap((name) =>
       manifestExtensions.some((end) => name.endsWith(end)) ? join(root, name) : [],
     );
-    const plans = await store.planAndStoreFiles(files.sort(), {});
+    const plans = await store.check.run(files.sort(), {});
     // A unit that is planned again must still see the others, so the one with the most to lose is refreshed.
     const refreshed = plans.find(({ objects }) => objects.some(({ action }) => action !== "unchanged")) ?? plans[0];
-    if (!store.invalidate(refreshed?.texts.files.slice(-1) ?? [])) throw new Error("Nothing is outdated");
+    store.check.onDiskChange(refreshed?.texts.files.slice(-1) ?? []);
+    if (!store.getSnapshot().check.isOutdated) throw new Error("Nothing is outdated");
     const results = await store.listUnitResults([]);
     return [toAnswers(plans), toAnswers(results.flatMap(({ sourcedPlans }) => sourcedPlans.map(({ plan }) => plan)))];
   });

@@ -1,15 +1,17 @@
 /** Selects what the plan of the user's changes says about one file. */
 import { memoize } from "../../../../shared/fieldpath/collections.ts";
-import { getObjectId } from "../../../repository/deployers/objectId.ts";
 import { losesData } from "../../../unit/plan/dataLoss.ts";
 import { isForOtherCluster } from "../../../unit/plan/otherCluster.ts";
 import { isUnitFailure, listFindings } from "../../../unit/plan/summary.ts";
 import type { Plan, PlanFinding } from "../../../unit/types/plan.ts";
 import type { Changes } from "../../background/model.ts";
 
-export const listChangePlans: (changes: Changes) => readonly Plan[] = memoize(({ comparisons }) =>
-  comparisons.flatMap(({ plans }) => plans),
-);
+/** Returns the same array for as long as the plans are the same, so that callers can memoize on it. */
+export function listChangePlans({ comparisons }: Changes): readonly Plan[] {
+  return listComparedPlans(comparisons);
+}
+
+const listComparedPlans = memoize((comparisons: Changes["comparisons"]): readonly Plan[] => comparisons.flatMap(({ plans }) => plans));
 
 /** Whether a finding is a failure or a loss of data. */
 export function isHarm(finding: PlanFinding): boolean {
@@ -36,15 +38,4 @@ export function selectFilePlans(plans: readonly Plan[], file: string): readonly 
     };
     return ownObjects.length + part.findings.length === 0 ? [] : { ...plan, ...part };
   });
-}
-
-/** Whether an open file's plan has the answer of the commit's plan. It may lack objects that do not change. */
-export function agreeOnObjects(ownPlan: Plan, plan: Plan): boolean {
-  const describe = ({ objects, findings, decision }: Plan): string => {
-    const changing = objects.filter(({ action }) => action !== "unchanged");
-    const answers = changing.map(({ object, action, fate }) => `${getObjectId(object)} ${action} ${fate?.when ?? "now"}`);
-    return JSON.stringify([answers.sort(), findings.filter(isHarm).length, decision?.verdict]);
-  };
-  const isSameUnit = ownPlan.unit.id === plan.unit.id || [ownPlan, plan].every(({ unit }) => unit.source.kind === "files");
-  return isSameUnit && describe(ownPlan) === describe(plan);
 }

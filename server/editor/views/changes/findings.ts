@@ -1,4 +1,4 @@
-/** Combines an open file's own findings, which are ready at once, with those of the plan of the user's changes, which knows more. */
+/** Combines an open file's own findings, which are ready at once, with those of the plans of the commit that stand for it. */
 
 import { groupBy, memoize } from "../../../../shared/fieldpath/collections.ts";
 import { computeSpanningEdit } from "../../../../shared/manifest/applyEdits.ts";
@@ -15,6 +15,7 @@ import { isForOtherCluster } from "../../../unit/plan/otherCluster.ts";
 import { getViewFindingId, toUri } from "../../../unit/plan/viewIds.ts";
 import type { Plan, PlanFinding } from "../../../unit/types/plan.ts";
 import type { ShownFinding } from "../../../unit/types/session.ts";
+import { decidesObject, listPlansOfFile } from "../../store/standing.ts";
 
 /** How the plan revises the findings of a text. */
 export interface FindingRevision {
@@ -44,7 +45,7 @@ const listPlannedFindings = memoize((plans: readonly Plan[]) =>
 );
 
 export function reviseFindings(ownFindings: readonly ShownFinding[], plans: readonly Plan[], file: string, text: string): FindingRevision {
-  const readingPlans = plans.filter(({ texts, unit }) => texts.files.includes(file) || unit.declaredAt.file === file);
+  const readingPlans = listPlansOfFile(plans, file).filter(({ texts, unit }) => texts.files.includes(file) || unit.declaredAt.file === file);
   const planned = listPlannedFindings(plans);
   const listed = new Set(planned.map(({ finding }) => finding));
   const twinsById = groupBy(listOccurrences(readingPlans), ({ finding }) => identifyInUnit(finding));
@@ -67,13 +68,12 @@ export function reviseFindings(ownFindings: readonly ShownFinding[], plans: read
   return { text, added, overruled };
 }
 
-/** The advice may differ, since only the open file knows which fixes it offers. */
 function isSameFinding(own: ShownFinding, finding: PlanFinding, file: string): boolean {
-  const fields = ["severity", "verdict", "detail", "isDeferred"] as const;
+  const fields = ["severity", "verdict", "detail", "advice", "isDeferred"] as const;
   return finding.file === file && rangesTouch(own.range, finding.range) && fields.every((field) => own[field] === finding[field]);
 }
 
-/** Whether the other units decide what becomes of the finding's object. Otherwise the open file may know more, such as a release that the user had read. */
+/** Whether the commit rules out a finding that its plans do not have. */
 function isDecidedByCommit(own: ShownFinding, plans: readonly Plan[]): boolean {
   // Only the open file has the answer of a dry run.
   if (own.code === serverWarning.code) return false;
@@ -83,13 +83,7 @@ function isDecidedByCommit(own: ShownFinding, plans: readonly Plan[]): boolean {
     if (isForOtherCluster(plan)) return true;
     const planned = plan.objects.find(({ object }) => getObjectId(object) === objectId);
     if (planned === undefined) return own.code === removesObject.code && plan.gaps.length === 0;
-    return (
-      own.severity !== "information" &&
-      own.severity !== "hint" &&
-      planned.notChecked === undefined &&
-      plan.unit.deployer !== undefined &&
-      planned.release?.isKnown !== false
-    );
+    return own.severity !== "information" && own.severity !== "hint" && decidesObject(plan, planned);
   };
   return unitPlans.length > 0 && unitPlans.every(isOverruledBy);
 }

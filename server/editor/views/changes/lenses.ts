@@ -8,7 +8,8 @@ import { listFindings, rankByUrgency, summarize } from "../../../unit/plan/summa
 import { appendVerdict, describeObjectVerdict, describeSummary, getUnitName, prefixUnitName } from "../../../unit/plan/verdicts.ts";
 import type { Plan, PlannedObject } from "../../../unit/types/plan.ts";
 import type { LocatedLens } from "../../../unit/types/session.ts";
-import { agreeOnObjects, isHarm } from "./filePlans.ts";
+import type { FileStanding } from "../../store/model.ts";
+import { isHarm } from "./filePlans.ts";
 
 /** Lenses by the index of their document, which stays the same while the user types in it. */
 export type LensesByDocument = ReadonlyMap<number, readonly LocatedLens[]>;
@@ -25,16 +26,15 @@ function createDocumentFinder(text: string): (offset: number) => number {
   return (offset) => binarySearch(1, starts.length, (index) => (starts[index] ?? 0) > offset) - 1;
 }
 
-/** Lists the lenses by the plans of the changes. `ownLenses` stay if `ownPlans` have the same answer, since they also tell of dry runs. */
+/** Lists the lenses of a file whose standing is known. `ownLenses` are those of its own plans, which also tell of dry runs. */
 export function listChangeLenses(
   { file, text }: { readonly file: string; readonly text: string },
-  plans: readonly Plan[],
+  { source, plans }: FileStanding,
   ownLenses: readonly LocatedLens[],
-  ownPlans: readonly Plan[],
 ): readonly LocatedLens[] {
-  const hasSameAnswer = plans.every((plan) => ownPlans.some((ownPlan) => agreeOnObjects(ownPlan, plan)));
+  if (plans.length === 0) return ownLenses;
   const losses = listFindings(plans).filter(losesData);
-  if (hasSameAnswer && losses.length === 0 && ownLenses.length > 0) return ownLenses;
+  if (source === "own" && losses.length === 0 && ownLenses.length > 0) return ownLenses;
 
   const findDocument = createDocumentFinder(text);
   const lensesByDocument = new Map<number, LocatedLens>();

@@ -1,4 +1,4 @@
-/** The Changes view: the verdict, then failures and data loss, then what each unit deletes, replaces, updates and creates. */
+/** The Changes view: data loss and failures, then the verdict, then what each unit deletes, replaces, updates and creates. */
 
 import path from "node:path";
 import { groupBy } from "../../../../shared/fieldpath/collections.ts";
@@ -12,21 +12,24 @@ import { foldProblems } from "../../../unit/plan/foldProblems.ts";
 import { listOccurrences } from "../../../unit/plan/listedFindings.ts";
 import { describeFileChange, describeOpenChanges, describeUnappliedChange, selectUncountedFiles } from "../../../unit/plan/openChanges.ts";
 import { isForOtherCluster } from "../../../unit/plan/otherCluster.ts";
-import { actionLabels, formatActionCounts, getStoredKey, rankByUrgency, summarize } from "../../../unit/plan/summary.ts";
+import { actionLabels, formatActionCounts, getStoredKey, listFindings, rankByUrgency, summarize } from "../../../unit/plan/summary.ts";
 import { appendVerdict, getPlaceName } from "../../../unit/plan/verdicts.ts";
 import { getViewObjectId, makeIdsUnique, toFileLocation, toUri } from "../../../unit/plan/viewIds.ts";
 import type { ChangedFile } from "../../../unit/types/changedFiles.ts";
 import type { Plan, PlanFinding, PlannedObject, UnappliedChange } from "../../../unit/types/plan.ts";
 import type { Changes } from "../../background/model.ts";
-import { buildNotCheckedNodes, createNote } from "../unitTree.ts";
+import { buildNotCheckedNodes, createNote, hasManagers } from "../unitTree.ts";
 import { isHarm, listChangePlans } from "./filePlans.ts";
+import { countBlockers, describeBlockers, describeOldProblems, selectCausedByChanges } from "./ownProblems.ts";
 
 export function buildChangesTree(changes: Changes): ChangesTree | undefined {
   const { comparisons, isOutdated } = changes;
   if (comparisons.length === 0) return undefined;
   const allPlans = listChangePlans(changes);
   const plans = allPlans.filter((plan) => !isForOtherCluster(plan));
-  const isSimulated = comparisons.some((comparison) => comparison.isSimulated && comparison.plans.length > 0);
+  const causedPlans = plans.map((plan) => selectCausedByChanges(plan));
+  const clusterProblem = comparisons.find((comparison) => comparison.clusterProblem !== undefined)?.clusterProblem;
+  const isSimulated = clusterProblem !== undefined || comparisons.some((comparison) => comparison.isSimulated && comparison.plans.length > 0);
   const places = isSimulated ? ["no cluster"] : new Set(plans.flatMap(({ objects }) => objects.flatMap((one) => getPlaceName(one) ?? [])));
   const header = [`since ${formatList([...new Set(comparisons.map(({ ref }) => ref))])}`, ...[...places].slice(0, 2)].join(" · ");
   const harms = buildFindingNodes(plans, (finding) => isHarm(finding) && !finding.isPreexisting);
@@ -34,7 +37,12 @@ export function buildChangesTree(changes: Changes): ChangesTree | undefined {
     foldProblems(plans),
     (finding) => finding.severity === "warning" && !isHarm(finding) && !finding.isPreexisting,
   );
-  const oldProblems = buildFindingNodes(plans, ({ isPreexisting, severity }) => isPreexisting === true && severity !== "information");
+  const blockedUnits = causedPlans.flatMap(buildBlockedNode);
+  const blockers = new Set(listFindings(causedPlans.filter((plan) => countBlockers(plan) > 0)).filter(({ blocksChange }) => blocksChange));
+  const oldProblems = buildFindingNodes(
+    plans,
+    (finding) => finding.isPreexisting === true && finding.severity !== "information" && !blockers.has(finding),
+  );
   const notChecked = [
     ...comparisons.flatMap(({ problem }) =>
       problem === undefined ? [] : createNote("problem", "Changes", { description: problem, outcome: "notChecked" }),
@@ -45,11 +53,12 @@ export function buildChangesTree(changes: Changes): ChangesTree | undefined {
     ...comparisons.flatMap(({ uncheckedFiles }) => selectUncountedFiles(uncheckedFiles)).map(buildFileNode),
     ...allPlans.flatMap(buildUncheckedNodes),
   ];
-  const verdict = describeVerdict(changes, plans, notChecked.length);
+  const verdict = describeVerdict(changes, causedPlans, notChecked.length);
   const nodes = [
-    isOutdated ? createNote("verdict", "Checking…", { icon: "checking" }) : verdict,
     ...harms,
-    ...plans.flatMap(buildUnitNode).sort((a, b) => rankByUrgency(a.outcome ?? "update") - rankByUrgency(b.outcome ?? "update")),
+    ...blockedUnits,
+    isOutdated ? createNote("verdict", "Checking…", { icon: "checking" }) : verdict,
+    ...causedPlans.flatMap(buildUnitNode).sort((a, b) => rankByUrgency(a.outcome ?? "update") - rankByUrgency(b.outcome ?? "update")),
     ...plans.flatMap(({ unapplied = [] }) => unapplied.map(buildUnappliedNode)),
     ...createGroup("warnings", formatCount(warnings.length, "warning"), { icon: "warning" }, warnings),
     ...createGroup(
@@ -58,19 +67,30 @@ export function buildChangesTree(changes: Changes): ChangesTree | undefined {
       { outcome: "notChecked", description: notChecked[0]?.description ?? "" },
       notChecked,
     ),
-    ...createGroup("old", `${formatCount(oldProblems.length, "problem")} that the base had`, {}, oldProblems),
-    ...plans.slice(0, isSimulated ? 1 : 0).map((plan) => ({ ...connectNode, source: toFileLocation(plan, plan.unit.declaredAt) })),
+    ...createGroup("old", describeOldProblems(oldProblems.length), {}, oldProblems),
+    ...(isSimulated ? [buildClusterNode(plans[0], clusterProblem)] : []),
+    ...(comparisons.some(({ coversOnlyUnpushed }) => coversOnlyUnpushed) ? [chooseBaseNode] : []),
     ...(allPlans.length === 0 && !isOutdated ? [checkWorkspaceNode] : []),
   ];
   return { header: toSanitizedLine(header), harmCount: harms.length, nodes: makeIdsUnique(nodes) };
 }
 
-const connectNode = createNote("connect", "Connect to Cluster…", {
-  description: "other managers' fields were not seen",
-  tooltip: "Compared with what the base revision deploys, so other managers' fields were not seen. Click to connect",
-  icon: "connect",
-  runs: "connect",
-});
+function buildClusterNode(plan: Plan | undefined, clusterProblem: string | undefined): OwnershipTreeNode {
+  const caveat = "Compared with what the base revision deploys, so other managers' fields were not seen";
+  if (clusterProblem !== undefined) {
+    const tooltip = `${toSanitizedLine(clusterProblem)}\n${caveat}`;
+    return createNote("connect", "Retry the Cluster", { description: clusterProblem, tooltip, icon: "connect", runs: "refresh" });
+  }
+  return createNote("connect", "Connect to Cluster…", {
+    description: "other managers' fields were not seen",
+    tooltip: `${caveat}. Click to connect`,
+    icon: "connect",
+    runs: "connect",
+    ...(plan && { source: toFileLocation(plan, plan.unit.declaredAt) }),
+  });
+}
+
+const chooseBaseNode = createNote("base", "Choose Base…", { description: "pushed commits are not covered", icon: "run", runs: "chooseBase" });
 const checkWorkspaceNode = createNote("check", "Check Workspace", { description: "plan every unit", icon: "run", runs: "checkWorkspace" });
 
 function createGroup(
@@ -82,26 +102,39 @@ function createGroup(
   return children.length === 0 ? [] : [createNote(id, label, { ...look, children: makeIdsUnique(children) })];
 }
 
+/** The verdict has no tick: it is about the changes, and would be read as one on the file beside it, which may have old problems. */
 function describeVerdict({ comparisons }: Changes, plans: readonly Plan[], notCheckedCount: number): OwnershipTreeNode {
   if (plans.length === 0 && notCheckedCount > 0) return createNote("verdict", "Not checked", { outcome: "notChecked" });
   const fileCount = comparisons.reduce((count, { changedFiles }) => count + changedFiles.length, 0);
   const uncheckedFiles = comparisons.flatMap((comparison) => comparison.uncheckedFiles ?? []);
   const openChanges = describeOpenChanges(plans, uncheckedFiles);
+  const isPartial = comparisons.some(({ coversOnlyUnpushed }) => coversOnlyUnpushed);
+  const describeNone = (changes: string): string => `No ${isPartial ? "unpushed " : ""}${changes}`;
   if (plans.length === 0 && openChanges === "") {
     const description = fileCount === 0 ? "" : `in ${formatCount(fileCount, "changed file")}`;
-    return createNote("verdict", fileCount === 0 ? "No changes" : "No object changes", { description, outcome: "unchanged" });
+    const label = describeNone(fileCount === 0 ? "changes" : "object changes");
+    return createNote("verdict", label, { description, ...(isPartial && { outcome: "notChecked" }) });
   }
   const { outcome, counts } = summarize(plans);
   const shownCounts = { ...counts, unchanged: 0, notChecked: Math.max(counts.notChecked, notCheckedCount) };
   if (openChanges !== "" && (shownCounts[outcome] === 0 || outcome === "outOfScope"))
     return createNote("verdict", appendVerdict(openChanges, plans), { outcome: "notChecked" });
-  // The most urgent count is the label, which a narrow view cuts off last.
-  const label =
-    shownCounts[outcome] === 0 || outcome === "outOfScope" ? "No object changes" : `${shownCounts[outcome]} ${actionLabels[outcome]}`;
-  return createNote("verdict", appendVerdict(label, plans), {
-    description: formatActionCounts({ ...shownCounts, ...(outcome !== "outOfScope" && { [outcome]: 0 }) }),
-    outcome: outcome === "unchanged" && notCheckedCount > 0 ? "notChecked" : outcome,
-  });
+  if (shownCounts[outcome] === 0 || outcome === "outOfScope") {
+    const look = { description: formatActionCounts(shownCounts), ...((notCheckedCount > 0 || isPartial) && { outcome: "notChecked" as const }) };
+    return createNote("verdict", appendVerdict(describeNone("object changes"), plans), look);
+  }
+  // The most urgent count leads, since a narrow view cuts off the end.
+  const otherCounts = formatActionCounts({ ...shownCounts, [outcome]: 0 });
+  const label = [`${shownCounts[outcome]} ${actionLabels[outcome]}`, otherCounts].filter(Boolean).join(", ");
+  return createNote("verdict", appendVerdict(label, plans), { outcome });
+}
+
+function buildBlockedNode(plan: Plan): readonly OwnershipTreeNode[] {
+  const count = countBlockers(plan);
+  if (count === 0) return [];
+  const blockers = buildFindingNodes([plan], ({ blocksChange }) => blocksChange === true);
+  const look = { description: plan.unit.name, outcome: "fail" } as const;
+  return createGroup(`blocked ${plan.unit.id}`, `Your change is ${describeBlockers(count)}`, look, blockers);
 }
 
 /** One node for each cause, which is one place in a file. */
@@ -165,6 +198,7 @@ function buildObjectNode(plan: Plan, planned: PlannedObject): OwnershipTreeNode 
     outcome: action,
     source: toFileLocation(plan, planned),
     target: { uri: toUri(plan.unit.declaredAt.file), unit: plan.unit.id, object: id },
+    isLive: hasManagers(plan, planned),
     ...(notChecked === undefined && { runs: "preview" }),
   };
 }

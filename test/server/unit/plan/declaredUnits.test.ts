@@ -1,7 +1,7 @@
 /** The units that a HelmRelease, an Application or a Flux Kustomization declares, in the editor and on the command line. */
 import { afterEach, beforeEach, describe, expect, onTestFinished, test, vi } from "vitest";
 import type { JsonReport } from "../../../../server/cli/jsonReport.ts";
-import { mergeWorkspaceAndOpenFilePlans } from "../../../../server/editor/views/unitResults.ts";
+import { listUnitResults } from "../../../../server/editor/store/unitResults.ts";
 import { cli } from "../../../support/cli.ts";
 import { liveCluster } from "../../../support/cluster.ts";
 import { pathWithHelm } from "../../../support/helm.ts";
@@ -125,10 +125,10 @@ spec: {path: ./extra, postBuild: {substitute: {color: red}}}
   const { gaps, plans } = await openDeployer(text, "", { "extra/web.yaml": configMap("web", `\${color}`) });
   expect(gaps.map(({ reason }) => reason)).toEqual(["extra also applies 1 object from other files"]);
   const checked = plans.map((plan) => ({ ...plan, gaps: [] }));
-  const merged = mergeWorkspaceAndOpenFilePlans(
-    checked,
+  const check = { plans: checked, editedFiles: new Set<string>(), isOutdated: false };
+  const merged = listUnitResults(
+    { version: 1, changes: { comparisons: [], isOutdated: false }, check },
     plans.map((plan) => ({ plan })),
-    () => true,
   );
   expect(merged.flatMap(({ sourcedPlans }) => sourcedPlans.flatMap(({ plan }) => plan.gaps))).toEqual([]);
 });

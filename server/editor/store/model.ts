@@ -1,0 +1,46 @@
+/** The types of the store from which every surface of the editor reads its plans. */
+import type { Plan } from "../../unit/types/plan.ts";
+import type { Changes } from "../background/model.ts";
+
+/** The plans that know the whole commit, at one moment. Immutable: whatever changes them makes a snapshot with a higher version. */
+export interface PlanSnapshot {
+  readonly version: number;
+  readonly changes: Changes;
+  readonly check: CheckResult;
+}
+
+/** The result of the last Check Workspace. */
+export interface CheckResult {
+  readonly plans: readonly Plan[];
+  /** The files whose text in the editor is not the one that the plans have read. */
+  readonly editedFiles: ReadonlySet<string>;
+  /** Set from a change on disk until the check has run again. */
+  readonly isOutdated: boolean;
+  /** Why units are missing from `plans`. */
+  readonly problem?: string;
+}
+
+/** The plans that stand for one file. */
+export interface FileStanding {
+  /**
+   * `own`: the open file's own plans have the answer. `commit`: the other units change it. `pending`: the plan of the user's changes is
+   * being made, and only a failure of the file's own stands.
+   */
+  readonly source: "own" | "commit" | "pending";
+  /** Empty if no plan of the commit has anything to say about the file. With `own`, they have the same answer as the file's own. */
+  readonly plans: readonly Plan[];
+}
+
+/** Decides what stands for an open file, given its own plans. */
+export type StandingFinder = (ownPlans: readonly Plan[]) => FileStanding;
+
+export interface UnitWithPlans {
+  readonly unit: Plan["unit"];
+  readonly sourcedPlans: readonly PlanWithOrigin[];
+}
+
+export interface PlanWithOrigin {
+  readonly plan: Plan;
+  /** The URI of the open file that the plan was made for; absent for a plan of the commit. */
+  readonly uri?: string;
+}

@@ -1,0 +1,159 @@
+/** Holds the plan of the user's changes and that of Check Workspace, and gives every surface one snapshot of them to read. */
+
+import { getOrCompute } from "../../../shared/fieldpath/collections.ts";
+import type { PreviewTarget } from "../../../shared/protocol/preview.ts";
+import { readTextFile } from "../../io/files/regularFile.ts";
+import { getViewObjectId } from "../../unit/plan/viewIds.ts";
+import type { Plan, PlanOptions } from "../../unit/types/plan.ts";
+import type { ObjectQueries, SessionHost } from "../../unit/types/session.ts";
+import type { Changes, ChangesQueries } from "../background/model.ts";
+import { selectFilePlans } from "../views/changes/filePlans.ts";
+import type { FileStanding, PlanSnapshot, PlanWithOrigin, UnitWithPlans } from "./model.ts";
+import { chooseUnitPlan, findCommitPlan, findCoveringPlan, findFileStanding, isCheckCurrent, isKnownToCommit, isOfChanges } from "./standing.ts";
+import { listUnitResults } from "./unitResults.ts";
+import { createWorkspaceCheck, type WorkspaceCheck } from "./workspaceCheck.ts";
+
+export interface PlanStore {
+  readonly check: WorkspaceCheck;
+  /** Returns the latest snapshot without waiting. */
+  getSnapshot(): PlanSnapshot;
+  /** Decides what stands for an open file. The snapshot is taken last, so it is not older than the file's own plans. */
+  readFile(uri: string, file: string): Promise<FileStanding & { readonly snapshot: PlanSnapshot }>;
+  /** Lists the results for the units of Check Workspace and of these open files. */
+  listUnitResults(uris: readonly string[]): Promise<readonly UnitWithPlans[]>;
+  /** Returns the plans that stand for a target, with the details that the request asks for. */
+  planTarget(request: DetailsRequest): Promise<readonly Plan[]>;
+  readText(file: string): Promise<string>;
+  /** Calls the listener when plans of the commit have become outdated or current. */
+  onChange(listener: () => void): void;
+}
+
+export interface DetailsRequest {
+  readonly target: PreviewTarget;
+  /** The path of the target's file. */
+  readonly file: string;
+  /** Set if the user waits for the answer, so that a plan that is due starts at once. */
+  readonly isUrgent: boolean;
+  /** Selects the objects that need details, from the plans without any. */
+  selectObjectIds(plans: readonly Plan[]): readonly string[];
+  readonly details: Pick<PlanOptions, "fixes" | "locations">;
+}
+
+interface StoreSources {
+  readonly session: Pick<ObjectQueries & SessionHost, "getPlans" | "createService">;
+  readonly changes?: ChangesQueries;
+  findOpenText(file: string): string | undefined;
+}
+
+const noChanges: Changes = { comparisons: [], isOutdated: false };
+const maxFileBytes = 64 * 1024 * 1024;
+/** How often details are planned for a request during which the user goes on typing. */
+const maxDetailAttempts = 3;
+const maxKeptDetailsPerUnit = 16;
+
+export function createPlanStore({ session, changes, findOpenText }: StoreSources): PlanStore {
+  const listeners: (() => void)[] = [];
+  function announce(): void {
+    for (const listener of listeners) listener();
+  }
+  const readText = async (file: string): Promise<string> => findOpenText(file) ?? (await readTextFile(file, maxFileBytes));
+  const check = createWorkspaceCheck({ createService: () => session.createService(), readText, onChange: announce });
+  changes?.onChange(announce);
+  let latest: PlanSnapshot = { version: 0, changes: noChanges, check: check.get() };
+  /** The details go when the plan that they belong to is replaced. */
+  const detailsByPlan = new WeakMap<Plan, Map<string, Plan>>();
+
+  function getSnapshot(): PlanSnapshot {
+    const current = { changes: changes?.get() ?? noChanges, check: check.get() };
+    if (current.changes !== latest.changes || current.check !== latest.check) latest = { ...current, version: latest.version + 1 };
+    return latest;
+  }
+
+  /** Plans a unit of the commit again, with details. */
+  async function addDetails(snapshot: PlanSnapshot, plan: Plan, options: PlanOptions, key: string): Promise<readonly Plan[]> {
+    const { id } = plan.unit;
+    const isChanged = isOfChanges(snapshot, id);
+    // The check does not follow the cluster, and a preview must.
+    const isKept = isChanged || (options.fixes !== true && isCheckCurrent(snapshot, plan));
+    const kept = getOrCompute(detailsByPlan, findCommitPlan(snapshot, id) ?? plan, () => new Map<string, Plan>());
+    const detailed = (isKept ? kept.get(key) : undefined) ?? (await (isChanged ? changes : check)?.planUnit(id, options));
+    if (kept.size >= maxKeptDetailsPerUnit) kept.clear();
+    if (detailed !== undefined && isKept && getSnapshot().version === snapshot.version) kept.set(key, detailed);
+    return detailed === undefined ? [] : [detailed];
+  }
+
+  /** Gives a unit of the check the objects that it has now, from which those that need details are selected. */
+  async function replanIfChecked(snapshot: PlanSnapshot, plan: Plan): Promise<Plan> {
+    return isOfChanges(snapshot, plan.unit.id) ? plan : ((await check.planUnit(plan.unit.id, {})) ?? plan);
+  }
+
+  async function planStanding(snapshot: PlanSnapshot, request: DetailsRequest, filePlans: readonly Plan[]): Promise<readonly Plan[]> {
+    const { target, file, selectObjectIds, details } = request;
+    const standingPlans = selectTargetPlans(snapshot, target, file, filePlans);
+    const ownPlans = standingPlans.filter((plan) => filePlans.includes(plan));
+    const commitPlans: Plan[] = [];
+    for (const plan of standingPlans)
+      if (!ownPlans.includes(plan)) commitPlans.push(target.object === undefined ? await replanIfChecked(snapshot, plan) : plan);
+    const objectIds = new Set(selectObjectIds([...commitPlans, ...ownPlans]));
+    const options: PlanOptions = { ...details, states: true, snapshots: true, detailsFor: ({ object }) => objectIds.has(getViewObjectId(object)) };
+    const key = JSON.stringify([details, ...objectIds]);
+    const detailedPlans = (await Promise.all(commitPlans.map((plan) => addDetails(snapshot, plan, options, key)))).flat();
+    const detailedFilePlans = ownPlans.length === 0 ? [] : await session.getPlans(target.uri, options);
+    return [
+      ...(target.unit === undefined ? selectFilePlans(detailedPlans, file) : detailedPlans),
+      ...detailedFilePlans.filter(({ unit }) => ownPlans.some((ownPlan) => ownPlan.unit.id === unit.id)),
+    ];
+  }
+
+  return {
+    check,
+    getSnapshot,
+    readText,
+    onChange: (listener) => void listeners.push(listener),
+    async readFile(uri, file) {
+      const needsOwnPlans = !getSnapshot().changes.isOutdated && isKnownToCommit(getSnapshot(), file);
+      const ownPlans = needsOwnPlans ? await session.getPlans(uri, { objectFindings: false }) : [];
+      const snapshot = getSnapshot();
+      return { ...findFileStanding(snapshot, file, ownPlans), snapshot };
+    },
+    async listUnitResults(uris) {
+      await check.refresh();
+      const plans: PlanWithOrigin[] = [];
+      for (const uri of new Set(uris)) plans.push(...(await session.getPlans(uri, {})).map((plan) => ({ plan, uri })));
+      return listUnitResults(getSnapshot(), plans);
+    },
+    async planTarget(request) {
+      for (let attempt = 1; ; attempt++) {
+        if (getSnapshot().changes.isOutdated) await changes?.whenCurrent(request.isUrgent);
+        const filePlans = await session.getPlans(request.target.uri, { objectFindings: false });
+        const snapshot = getSnapshot();
+        const plans = await planStanding(snapshot, request, filePlans);
+        const isCurrent = !snapshot.changes.isOutdated && getSnapshot().changes === snapshot.changes;
+        if (isCurrent || attempt === maxDetailAttempts) return plans;
+      }
+    },
+  };
+}
+
+/** Selects the plans that stand for a target: some of `filePlans`, which are the open file's own, or those of the commit. */
+function selectTargetPlans(snapshot: PlanSnapshot, target: PreviewTarget, file: string, filePlans: readonly Plan[]): readonly Plan[] {
+  if (target.unit === undefined) {
+    const { source, plans } = findFileStanding(snapshot, file, filePlans);
+    return source === "commit" ? plans : filePlans;
+  }
+  const commitPlan = findCommitPlan(snapshot, target.unit);
+  if (commitPlan === undefined) return filePlans.filter(({ unit }) => unit.id === target.unit);
+  const ownPlans = filePlans.filter((plan) => findCoveringPlan([commitPlan], plan) !== undefined);
+  const doOwnPlansStand = ownPlans.every((plan) => chooseUnitPlan(snapshot, plan) === plan);
+  return doOwnPlansStand && containsTargetObjects(ownPlans, target, commitPlan) ? ownPlans : [commitPlan];
+}
+
+/** Whether an open file's plans contain every object that the target asks for, with no live read pending. */
+function containsTargetObjects(plans: readonly Plan[], { object }: PreviewTarget, { unit: { source } }: Plan): boolean {
+  const isPartOfUnit = plans.some(({ isPartial }) => isPartial) || (source.kind === "files" && source.files.length > 1);
+  if (object === undefined && isPartOfUnit) return false;
+  const targetObjects = plans
+    .flatMap(({ objects }) => objects)
+    .filter((plannedObject) => object === undefined || getViewObjectId(plannedObject.object) === object);
+  return targetObjects.length > 0 && targetObjects.every(({ live }) => live?.state !== "pending");
+}

@@ -1,0 +1,152 @@
+/**
+ * Decides which plan stands for an object, and whether it is current. No other module compares the three sources:
+ *
+ * - The plan of the user's changes stands for the units that they affect.
+ * - Check Workspace stands for another unit while it is current, if an open file cannot have the whole answer.
+ * - An open file's own plan stands everywhere else. It also stands where it has the same answer, since it knows dry runs and more fixes,
+ *   and where it knows of a failure that the commit cannot rule out.
+ */
+
+import { getOrCompute, groupByEachKey, memoize } from "../../../shared/fieldpath/collections.ts";
+import { getObjectId } from "../../repository/deployers/objectId.ts";
+import { isForOtherCluster } from "../../unit/plan/otherCluster.ts";
+import { listFindings, summarize } from "../../unit/plan/summary.ts";
+import type { Plan, PlannedObject } from "../../unit/types/plan.ts";
+import { isHarm, listChangePlans, selectFilePlans } from "../views/changes/filePlans.ts";
+import type { FileStanding, PlanSnapshot } from "./model.ts";
+
+/** Indexes plans once, so that a question about one file costs nothing that grows with the repository. */
+const indexPlans = memoize((plans: readonly Plan[]) => {
+  const listFiles = (plan: Plan): readonly string[] => [
+    ...new Set([plan.unit.declaredAt.file, ...plan.texts.files, ...listFindings([plan]).map(({ file }) => file)]),
+  ];
+  return {
+    byUnitId: new Map(plans.map((plan) => [plan.unit.id, plan])),
+    byFile: groupByEachKey(plans, listFiles),
+    partsByFile: new Map<string, readonly Plan[]>(),
+  };
+});
+
+const listArrivingIds = memoize(
+  (plans: readonly Plan[]) =>
+    new Set(plans.flatMap(({ objects }) => objects.flatMap(({ object, handover }) => (handover?.role === "arrives" ? getObjectId(object) : [])))),
+);
+
+/** Lists the plans that read a file or blame it. */
+export function listPlansOfFile(plans: readonly Plan[], file: string): readonly Plan[] {
+  return indexPlans(plans).byFile.get(file) ?? [];
+}
+
+function listFileParts(plans: readonly Plan[], file: string): readonly Plan[] {
+  return getOrCompute(indexPlans(plans).partsByFile, file, () => selectFilePlans(listPlansOfFile(plans, file), file));
+}
+
+export function isOfChanges({ changes }: PlanSnapshot, unitId: string): boolean {
+  return indexPlans(listChangePlans(changes)).byUnitId.has(unitId);
+}
+
+/** Finds what the commit says of a unit. */
+export function findCommitPlan({ changes, check }: PlanSnapshot, unitId: string): Plan | undefined {
+  return indexPlans(listChangePlans(changes)).byUnitId.get(unitId) ?? indexPlans(check.plans).byUnitId.get(unitId);
+}
+
+/** Finds the plan that covers an open file's own. The editor plans a plain manifest by itself, and the commit with its folder or deployer. */
+export function findCoveringPlan(plans: readonly Plan[], { unit }: Plan): Plan | undefined {
+  const { file } = unit.declaredAt;
+  const hasManifest = ({ objects }: Plan): boolean => objects.some((planned) => planned.file === file);
+  return indexPlans(plans).byUnitId.get(unit.id) ?? (unit.source.kind === "files" ? listPlansOfFile(plans, file).find(hasManifest) : undefined);
+}
+
+export function isCheckCurrent({ check }: PlanSnapshot, { texts }: Plan): boolean {
+  return !check.isOutdated && (check.editedFiles.size === 0 || !texts.files.some((file) => check.editedFiles.has(file)));
+}
+
+/** Whether a plan of the commit may have a say about a file. If not, the file's own plans need not be made to know what stands. */
+export function isKnownToCommit(snapshot: PlanSnapshot, file: string): boolean {
+  return listPlansOfFile(listChangePlans(snapshot.changes), file).length > 0 || isKnownToCheck(snapshot, file);
+}
+
+export function isKnownToCheck({ check }: PlanSnapshot, file: string): boolean {
+  return !check.editedFiles.has(file) && listPlansOfFile(check.plans, file).length > 0;
+}
+
+/** Returns the plan that stands for the unit of an open file's own plan: that one, or the commit's. */
+export function chooseUnitPlan(snapshot: PlanSnapshot, ownPlan: Plan): Plan {
+  const changePlan = findCoveringPlan(listChangePlans(snapshot.changes), ownPlan);
+  if (changePlan !== undefined) return hasSameAnswer(ownPlan, changePlan) || knowsOfFailure(ownPlan, changePlan) ? ownPlan : changePlan;
+  const checkedPlan = findCoveringPlan(snapshot.check.plans, ownPlan);
+  if (checkedPlan === undefined || !isCheckCurrent(snapshot, checkedPlan) || knowsOfFailure(ownPlan, checkedPlan)) return ownPlan;
+  // Only an open file follows the cluster, so the check counts where that file lacks something.
+  return isIncomplete(ownPlan) || dependsOnOtherUnits(checkedPlan, ownPlan, snapshot.check.plans) ? checkedPlan : ownPlan;
+}
+
+/** Lists the plans of Check Workspace that stand in place of an open file's own. */
+export function listStandingCheckPlans(snapshot: PlanSnapshot, ownPlans: readonly Plan[]): readonly Plan[] {
+  const plans = ownPlans.map((ownPlan) => chooseUnitPlan(snapshot, ownPlan));
+  return [...new Set(plans.filter((plan) => !ownPlans.includes(plan) && !isOfChanges(snapshot, plan.unit.id)))];
+}
+
+/** Decides what stands for a file. `ownPlans` are empty if it is closed. */
+export function findFileStanding(snapshot: PlanSnapshot, file: string, ownPlans: readonly Plan[]): FileStanding {
+  if (snapshot.changes.isOutdated) return { source: "pending", plans: [] };
+  const commitPlans = [
+    ...listFileParts(listChangePlans(snapshot.changes), file),
+    ...selectFilePlans(listStandingCheckPlans(snapshot, ownPlans), file),
+  ];
+  if (commitPlans.length === 0) return { source: "own", plans: [] };
+  const standingOwnPlans = ownPlans.filter((ownPlan) => chooseUnitPlan(snapshot, ownPlan) === ownPlan);
+  const findOwn = ({ unit }: Plan): Plan | undefined =>
+    standingOwnPlans.find((ownPlan) => findCoveringPlan(commitPlans, ownPlan)?.unit.id === unit.id);
+  const failingOwnPlans = standingOwnPlans.filter((ownPlan) => {
+    const coveringPlan = findCoveringPlan(commitPlans, ownPlan);
+    return coveringPlan === undefined ? summarize([ownPlan]).outcome === "fail" : knowsOfFailure(ownPlan, coveringPlan);
+  });
+  const isReplaced = (plan: Plan): boolean => failingOwnPlans.some((ownPlan) => ownPlan === findOwn(plan));
+  return {
+    source: commitPlans.every((plan) => findOwn(plan) !== undefined) ? "own" : "commit",
+    plans: [...commitPlans.filter((plan) => !isReplaced(plan)), ...failingOwnPlans],
+  };
+}
+
+/** Whether the other units decide what becomes of an object. Otherwise an open file may know more, such as a release that the user had read. */
+export function decidesObject({ unit }: Plan, { notChecked, release }: PlannedObject): boolean {
+  return notChecked === undefined && unit.deployer !== undefined && release?.isKnown !== false;
+}
+
+/** Whether an open file's plan has the answer of the commit's. It may lack objects that do not change. */
+function hasSameAnswer(ownPlan: Plan, plan: Plan): boolean {
+  if (ownPlan.unit.source.kind !== "files") return describeAnswer(ownPlan) === describeAnswer(plan);
+  const [part] = plan.unit.source.kind === "files" ? selectFilePlans([plan], ownPlan.unit.declaredAt.file) : [];
+  return part !== undefined && describeAnswer(ownPlan) === describeAnswer(part);
+}
+
+const describeAnswer = memoize((plan: Plan): string => {
+  const changing = plan.objects.filter(({ action }) => action !== "unchanged");
+  const answers = changing.map(({ object, action, fate }) => `${getObjectId(object)} ${action} ${fate?.when ?? "now"}`);
+  return JSON.stringify([answers.sort(), plan.findings.filter(isHarm).length, plan.decision?.verdict, summarize([plan]).outcome]);
+});
+
+/** Whether an object fails by the open file's plan, and the commit's neither says so nor can rule it out. A loss of data outranks that. */
+function knowsOfFailure({ objects }: Plan, plan: Plan): boolean {
+  const failing = objects.filter(({ action, verified }) => action === "fail" || verified?.accepted === false);
+  if (failing.length === 0 || isForOtherCluster(plan) || listFindings([plan]).some(isHarm)) return false;
+  const plannedById = new Map(plan.objects.map((planned) => [getObjectId(planned.object), planned]));
+  return failing.some(({ object, verified }) => {
+    const planned = plannedById.get(getObjectId(object));
+    return planned?.action !== "fail" && (planned === undefined || verified?.accepted === false || !decidesObject(plan, planned));
+  });
+}
+
+/** The editor reads only some live objects of a large or hidden file, and does not render the units that a file merely declares. */
+function isIncomplete({ objects }: Plan): boolean {
+  return objects.length === 0 || objects.some(({ live }) => live?.state === "pending");
+}
+
+function dependsOnOtherUnits({ objects, decision }: Plan, ownPlan: Plan, commitPlans: readonly Plan[]): boolean {
+  return (
+    decision?.cause === "waiting" ||
+    decision?.cause === "missing-dependency" ||
+    objects.some(({ handover, fate }) => handover !== undefined || fate?.when === "maybe" || fate?.when === "unknown") ||
+    ownPlan.objects.some(({ object, removal }) => removal !== undefined && listArrivingIds(commitPlans).has(getObjectId(object)))
+  );
+}

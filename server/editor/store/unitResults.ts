@@ -1,0 +1,53 @@
+/** Lists the units of Check Workspace and of the open files, each object once, with the plan that stands for it. */
+
+import { getViewObjectId } from "../../unit/plan/viewIds.ts";
+import type { Plan } from "../../unit/types/plan.ts";
+import type { PlanSnapshot, PlanWithOrigin, UnitWithPlans } from "./model.ts";
+import { chooseUnitPlan, findCommitPlan, findCoveringPlan } from "./standing.ts";
+
+export function listUnitResults(snapshot: PlanSnapshot, openFilePlans: readonly PlanWithOrigin[]): readonly UnitWithPlans[] {
+  const resultsByUnitId = new Map<string, UnitWithPlans>();
+  function addCommitPlan(plan: Plan): void {
+    if (!resultsByUnitId.has(plan.unit.id)) resultsByUnitId.set(plan.unit.id, { unit: plan.unit, sourcedPlans: [{ plan }] });
+  }
+  for (const plan of snapshot.check.plans) addCommitPlan(findCommitPlan(snapshot, plan.unit.id) ?? plan);
+  const renderedPlans = openFilePlans.flatMap(({ plan }) => (plan.unit.source.kind === "files" ? [] : plan));
+  for (const openFilePlan of openFilePlans) {
+    const { plan } = openFilePlan;
+    if (plan.unit.source.kind === "files" && findCoveringPlan(renderedPlans, plan) !== undefined) continue;
+    const standingPlan = chooseUnitPlan(snapshot, plan);
+    if (standingPlan !== plan) {
+      addCommitPlan(standingPlan);
+      continue;
+    }
+    const checkedPlan = findCoveringPlan(snapshot.check.plans, plan);
+    const { unit } = checkedPlan ?? plan;
+    const existingPlans = resultsByUnitId.get(unit.id)?.sourcedPlans ?? [];
+    if (checkedPlan === undefined && plan.objects.length === 0 && existingPlans.length > 0) continue;
+    const replacesUnit = unit.id === plan.unit.id && plan.unit.source.kind !== "files" && !plan.isPartial;
+    const keptPlans = replacesUnit
+      ? []
+      : existingPlans.map((existingPlan) => ({ ...existingPlan, plan: removeSupersededPlanEntries(existingPlan.plan, plan) }));
+    const gaps = plan.gaps.filter(({ isOutsideOpenFile }) => !isOutsideOpenFile || checkedPlan === undefined || replacesUnit);
+    resultsByUnitId.set(unit.id, {
+      unit,
+      sourcedPlans: [...keptPlans, gaps.length === plan.gaps.length ? openFilePlan : { ...openFilePlan, plan: { ...plan, gaps } }],
+    });
+  }
+  return [...resultsByUnitId.values()];
+}
+
+function removeSupersededPlanEntries(olderPlan: Plan, newerPlan: Plan): Plan {
+  const file = newerPlan.unit.source.kind === "files" ? newerPlan.unit.declaredAt.file : undefined;
+  const supersedingObjects = file === undefined ? newerPlan.objects : newerPlan.objects.filter(({ action }) => action === "delete");
+  const supersededIds = new Set(supersedingObjects.map(({ object }) => getViewObjectId(object)));
+  return {
+    ...olderPlan,
+    objects: olderPlan.objects.filter((entry) => entry.file !== file && !supersededIds.has(getViewObjectId(entry.object))),
+    findings: file === undefined ? [] : olderPlan.findings.filter((finding) => finding.file !== file),
+    gaps: olderPlan.gaps.filter(
+      (gap) => gap.file !== file && !newerPlan.gaps.some(({ reason }) => reason === gap.reason && file === undefined),
+    ),
+    leftOut: olderPlan.leftOut.filter((entry) => entry.file !== file),
+  };
+}

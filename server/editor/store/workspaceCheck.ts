@@ -1,0 +1,151 @@
+/** Runs Check Workspace, and runs it again when its files change. */
+
+import { setImmediate } from "node:timers/promises";
+import { createPredictionCache } from "../../commit/planner/predictionCache.ts";
+import { getErrorCode } from "../../io/files/regularFile.ts";
+import { createFilesUnit } from "../../repository/deployers/applyUnit.ts";
+import { assemblePlan } from "../../unit/plan/fragment.ts";
+import type { InputFileText, OwnershipService, Plan, PlanOptions, PredictionCache } from "../../unit/types/plan.ts";
+import type { CheckResult } from "./model.ts";
+import { listPlansOfFile } from "./standing.ts";
+
+export interface WorkspaceCheck {
+  get(): CheckResult;
+  /** Plans the units of these files, in place of the last check. Each plan is in the result as soon as it is made. */
+  run(files: readonly string[], options: PlanOptions): Promise<readonly Plan[]>;
+  /** Runs an outdated check again, since an edit of one unit can change what happens to others. Only outdated units are rendered. */
+  refresh(): Promise<void>;
+  /** Plans one unit of the check with details, as part of the same commit. */
+  planUnit(unitId: string, options: PlanOptions): Promise<Plan | undefined>;
+  /** Plans the units of these files without keeping the results. */
+  planFiles(files: readonly string[], options: PlanOptions): AsyncIterable<Plan>;
+  onOpen(file: string, text: string): void;
+  onEdit(file: string): void;
+  onClose(file: string): void;
+  onDiskChange(files: readonly string[]): void;
+}
+
+interface CheckSources {
+  createService(): OwnershipService;
+  /** Reads a file's text from the editor if it is open, otherwise from disk. */
+  readText(file: string): Promise<string>;
+  /** Called when the result has become outdated, or current again. */
+  onChange(): void;
+}
+
+type Reuse = Parameters<OwnershipService["analyze"]>[2];
+
+const emptyResult: CheckResult = { plans: [], editedFiles: new Set(), isOutdated: false };
+
+export function createWorkspaceCheck({ createService, readText, onChange }: CheckSources): WorkspaceCheck {
+  let inputs: { readonly files: readonly string[]; readonly cache: PredictionCache } = { files: [], cache: createPredictionCache() };
+  let result = emptyResult;
+  let pendingRefresh: Promise<unknown> = Promise.resolve();
+  /** Counts the changes on disk that have outdated the result, so that one during a refresh is not lost. */
+  let diskChangeCount = 0;
+  /** The open files whose text may differ from the disk. */
+  const unsavedFiles = new Set<string>();
+
+  /** An existing file that cannot be read yields a plan that reports it as not checked. */
+  async function* planFiles(files: readonly string[], options: PlanOptions, reuse?: Reuse): AsyncIterable<Plan> {
+    const texts: InputFileText[] = [];
+    for (const file of files) {
+      if (options.signal?.aborted) return;
+      try {
+        texts.push({ name: file, path: file, text: await readText(file) });
+      } catch (error) {
+        const unit = createFilesUnit([file], file);
+        const reason = `${file} cannot be read (${getErrorCode(error)})`;
+        if (getErrorCode(error) !== "ENOENT" && (reuse?.onlyUnitId ?? unit.id) === unit.id)
+          yield assemblePlan(unit, [{ gaps: [{ cause: "invalid-input", reason, ...unit.declaredAt }] }]);
+      }
+    }
+    if (texts.length === 0) return;
+    const service = createService();
+    try {
+      for await (const plan of service.analyze(await service.findUnits(texts, { whole: true }), options, reuse)) {
+        yield service.applyScope(plan);
+        // Yield to the event loop, so that cancellation and the editor's other requests are handled.
+        await setImmediate();
+      }
+    } finally {
+      service.dispose();
+    }
+  }
+
+  async function run(files: readonly string[], options: PlanOptions): Promise<readonly Plan[]> {
+    const started = { files, cache: createPredictionCache() };
+    const plans: Plan[] = [];
+    [inputs, result] = [started, emptyResult];
+    let problem: string | undefined = failureReason;
+    try {
+      for await (const plan of planFiles(files, options, { cache: started.cache })) {
+        plans.push(plan);
+        if (inputs === started) result = { ...result, plans: [...plans] };
+      }
+      problem = options.signal?.aborted ? "the check was cancelled" : undefined;
+      return plans;
+    } finally {
+      if (inputs === started && problem !== undefined) {
+        // A refresh must neither finish this check, nor reuse a prediction that was cut short.
+        const plannedFiles = new Set(plans.flatMap(({ texts }) => texts.files));
+        inputs = { files: files.filter((file) => plannedFiles.has(file)), cache: createPredictionCache() };
+        result = { ...result, problem };
+      }
+      onChange();
+    }
+  }
+
+  async function runAgain(): Promise<void> {
+    if (!result.isOutdated) return;
+    const [refreshed, countAtStart] = [inputs, diskChangeCount];
+    refreshed.cache.invalidate([...result.editedFiles]);
+    result = { ...result, editedFiles: new Set() };
+    let outcome: Pick<CheckResult, "plans" | "problem"> = { plans: [], problem: failureReason };
+    try {
+      const plans: Plan[] = [];
+      for await (const plan of planFiles(refreshed.files, {}, { cache: refreshed.cache })) plans.push(plan);
+      outcome = { plans };
+    } finally {
+      if (inputs === refreshed) result = { ...result, ...outcome, isOutdated: diskChangeCount !== countAtStart };
+      onChange();
+    }
+  }
+
+  function onEdit(file: string): void {
+    unsavedFiles.add(file);
+    if (inputs.files.length > 0 && !result.editedFiles.has(file)) result = { ...result, editedFiles: new Set([...result.editedFiles, file]) };
+  }
+
+  function onDiskChange(files: readonly string[]): void {
+    if (!inputs.cache.invalidate(files) && files.every((file) => listPlansOfFile(result.plans, file).length === 0)) return;
+    diskChangeCount++;
+    result = { ...result, isOutdated: true };
+    onChange();
+  }
+
+  return {
+    run,
+    planFiles,
+    onEdit,
+    onDiskChange,
+    get: () => result,
+    async refresh() {
+      pendingRefresh = pendingRefresh.then(runAgain, runAgain);
+      await pendingRefresh;
+    },
+    async planUnit(onlyUnitId, options) {
+      for await (const plan of planFiles(inputs.files, options, { cache: inputs.cache, onlyUnitId })) return plan;
+      return undefined;
+    },
+    onOpen(file, text) {
+      const hasOtherText = ({ texts }: Plan): boolean => texts.files.includes(file) && !texts.isCurrent(file, text);
+      if (listPlansOfFile(result.plans, file).some(hasOtherText)) onEdit(file);
+    },
+    onClose(file) {
+      if (unsavedFiles.delete(file)) onDiskChange([file]);
+    },
+  };
+}
+
+const failureReason = 'an internal error occurred. Run "Field Ownership: Show Log" for details';

@@ -1,0 +1,46 @@
+/** Separates what the user's changes cause from the errors that were already there. */
+
+import { applyConflict } from "../../../checks/rules/ownership/applyConflict.ts";
+import { listFindings } from "../../../unit/plan/summary.ts";
+import type { Plan, PlanFinding, PlannedObject } from "../../../unit/types/plan.ts";
+
+export function isOldError({ isPreexisting, severity }: PlanFinding): boolean {
+  return isPreexisting === true && severity === "error";
+}
+
+/** Leaves out some old errors, and the objects that fail only because of them. */
+function omitOldErrors(plan: Plan, isOmitted: (finding: PlanFinding) => boolean): Plan {
+  const isKept = (finding: PlanFinding): boolean => !isOldError(finding) || !isOmitted(finding);
+  if (listFindings([plan]).every(isKept)) return plan;
+  function omitFrom(planned: PlannedObject): readonly PlannedObject[] {
+    const findings = planned.findings.filter(isKept);
+    if (findings.length === planned.findings.length) return [planned];
+    const errors = findings.filter(({ severity }) => severity === "error");
+    if (errors.length === 0 && planned.action === "fail" && !findings.some(({ dataLoss }) => dataLoss)) return [];
+    const conflicts = errors.filter(({ code }) => code === applyConflict.code).length;
+    return [{ ...planned, findings, extent: { conflicts, errors: errors.length - conflicts, fields: planned.extent?.fields ?? 0 } }];
+  }
+  return { ...plan, findings: plan.findings.filter(isKept), objects: plan.objects.flatMap(omitFrom) };
+}
+
+/** The plan of what the changes cause. An old error stays only if it is all that blocks one of them. */
+export function selectCausedByChanges(plan: Plan, isAlwaysKept: (finding: PlanFinding) => boolean = () => false): Plan {
+  const hasNewError = listFindings([plan]).some((finding) => finding.severity === "error" && !isOldError(finding));
+  return omitOldErrors(plan, (finding) => !isAlwaysKept(finding) && (hasNewError || finding.blocksChange !== true));
+}
+
+/** Counts the old errors that block a change, if the plan has no error of the changes themselves. */
+export function countBlockers(plan: Plan): number {
+  const errors = listFindings([plan]).filter(({ severity }) => severity === "error");
+  return errors.every(isOldError) ? errors.filter(({ blocksChange }) => blocksChange).length : 0;
+}
+
+/** Such as "3 problems were already there". */
+export function describeOldProblems(count: number): string {
+  return count === 1 ? "1 problem was already there" : `${count} problems were already there`;
+}
+
+/** Such as "blocked by 2 problems that were already there". */
+export function describeBlockers(count: number): string {
+  return `blocked by ${count === 1 ? "a problem that was" : `${count} problems that were`} already there`;
+}
