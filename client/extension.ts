@@ -23,7 +23,7 @@ import { registerSample } from "./sample.ts";
 import type { LanguageServerProxy } from "./server.ts";
 import { registerStartTriggers } from "./startTriggers.ts";
 import { registerChangesView } from "./units/changesView.ts";
-import { registerUnitView } from "./units/view.ts";
+import { registerUnits } from "./units/view.ts";
 
 export function activate(context: vscode.ExtensionContext): void {
   const log = vscode.window.createOutputChannel("Field Ownership", { log: true });
@@ -49,6 +49,7 @@ export function activate(context: vscode.ExtensionContext): void {
     request: async (type, params, token) => (await ensureServer()).request(type, params, token),
     refreshServer: () => server?.refresh(),
     serverResults: register(new vscode.EventEmitter()),
+    pulledDiagnostics: register(new vscode.EventEmitter()),
     checkProgress: register(new vscode.EventEmitter()),
     register,
     logError: (error) => log.warn("A view could not be updated.", String(error)),
@@ -64,8 +65,7 @@ export function activate(context: vscode.ExtensionContext): void {
   registerConflictChoices(host, previews);
   registerExplainError(host);
   registerLiveObjectCommands(host, liveObjects);
-  registerUnitView(host, colors, previews, liveObjects);
-  registerChangesView(host);
+  registerChangesView(host, registerUnits(host, previews, liveObjects), colors);
   registerFixCommands(host);
   registerOwnerDecorations(host, colors);
 

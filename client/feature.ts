@@ -20,6 +20,8 @@ export interface FeatureHost {
   refreshServer(): void;
   /** Fires when the language server has started, and when its results change without a document edit. */
   readonly serverResults: vscode.EventEmitter<void>;
+  /** Fires with a file whose diagnostics the language client is about to show. */
+  readonly pulledDiagnostics: vscode.EventEmitter<vscode.Uri>;
   readonly checkProgress: vscode.EventEmitter<WorkspaceCheckProgress>;
   /** Disposes of these with the extension, and returns the first. */
   register<T extends vscode.Disposable>(disposable: T, ...others: readonly vscode.Disposable[]): T;

@@ -24,7 +24,7 @@ export interface LiveObjectViewer {
   refresh(manifests: readonly vscode.Uri[]): Promise<void>;
   /** Opens the live object for a manifest position and reveals that field. `location` is undefined if there is no editor. */
   open(location: DocumentPositionParams | undefined): Promise<void>;
-  /** Like `open`, for an object of the Field Ownership view, whose files may be closed. */
+  /** Like `open`, for an object of the Changes view, whose files may be closed. */
   openFromPlan(params: TreeNodeLiveObjectParams): Promise<void>;
   /**
    * Re-reads the live object that a live-object document shows. With `manager`, returns only that manager's fields as a manifest. Undefined

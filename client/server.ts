@@ -48,7 +48,7 @@ const settingsSection = "fieldOwnership";
 /** Starts the language server, and stops it when disposed. It tracks the live objects of previewed files as it does for visible ones. */
 export function startServer(
   context: vscode.ExtensionContext,
-  { log, connections, fetchConsent, serverResults, checkProgress }: FeatureHost,
+  { log, connections, fetchConsent, serverResults, pulledDiagnostics, checkProgress }: FeatureHost,
   liveObjects: LiveObjectViewer,
   listPreviewedFiles: () => readonly vscode.Uri[],
 ): LanguageServerProxy {
@@ -90,6 +90,11 @@ export function startServer(
           return hover;
         },
         ...serverWatch.middleware,
+        async provideDiagnostics(document, previousResultId, token, next) {
+          const report = await next(document, previousResultId, token);
+          if (report?.kind === "full" && report.items.length > 0) pulledDiagnostics.fire("uri" in document ? document.uri : document);
+          return report;
+        },
         workspace: {
           handleApplyEdit: async (params, next) =>
             (await applyEditInEditor(client, params)) ?? next(params, new vscode.CancellationTokenSource().token),

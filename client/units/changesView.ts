@@ -1,27 +1,28 @@
-/** The Changes view: what the user's Git changes will do. Its badge counts the failures and data losses. */
+/** The Changes view: what the user's Git changes will do. Its badge counts the failures and data losses that they cause. */
 import * as vscode from "vscode";
-import { connectCommand } from "../../shared/messages.ts";
+import { connectCommand, refreshCommand } from "../../shared/messages.ts";
 import { previewApplyCommand } from "../../shared/protocol/preview.ts";
 import { type ChangesTree, changesTreeRequest, type OwnershipTreeNode, showChangesCommand } from "../../shared/protocol/units.ts";
 import { requireRepositories } from "../changes/repositories.ts";
 import { debounce } from "../debounce.ts";
 import type { FeatureHost } from "../feature.ts";
 import { allowFetchingCommand } from "../fetchConsent.ts";
+import type { ManagerColorLookup } from "../owners/colors.ts";
 import { runNodeCommand, toTreeItem } from "./treeItems.ts";
-import { prefixIdsWithParent } from "./treeModel.ts";
+import type { TreeModel } from "./treeModel.ts";
 
 const viewId = "fieldOwnership.changes";
 const debounceMs = 50;
 
-export function registerChangesView(host: FeatureHost): void {
-  const changeEmitter = host.register(new vscode.EventEmitter<undefined>());
+export function registerChangesView(host: FeatureHost, model: TreeModel, getManagerColor: ManagerColorLookup): void {
   let tree: ChangesTree | null = null;
   const view = vscode.window.createTreeView<OwnershipTreeNode>(viewId, {
     treeDataProvider: {
-      getChildren: (parent) => (parent === undefined ? [...(tree?.nodes ?? [])] : prefixIdsWithParent(parent, parent.children ?? [])),
-      getTreeItem: (node) => toTreeItem(node, () => new vscode.ThemeColor("foreground")),
-      onDidChangeTreeData: changeEmitter.event,
+      getChildren: model.getChildren,
+      getTreeItem: (node) => toTreeItem(node, getManagerColor),
+      onDidChangeTreeData: model.onDidChange,
     },
+    showCollapseAll: true,
   });
 
   async function refresh(isCurrent: () => boolean): Promise<void> {
@@ -33,7 +34,7 @@ export function registerChangesView(host: FeatureHost): void {
     void vscode.commands.executeCommand("setContext", "fieldOwnership.hasChanges", tree !== null);
     view.description = tree?.header ?? "";
     view.badge = tree?.harmCount ? { value: tree.harmCount, tooltip: `Failures and data losses: ${tree.harmCount}` } : undefined;
-    changeEmitter.fire(undefined);
+    model.setChanges(tree);
   }
   const debouncedRefresh = debounce(host, debounceMs, refresh);
 
@@ -52,6 +53,7 @@ export function registerChangesView(host: FeatureHost): void {
     view,
     vscode.commands.registerCommand(showChangesCommand, showChanges),
     vscode.commands.registerCommand(runNodeCommand, runNode),
+    view.onDidChangeVisibility(({ visible }) => model.setVisible(visible).catch(host.logError)),
     host.serverResults.event(debouncedRefresh.schedule),
   );
 }
@@ -60,7 +62,10 @@ async function runNode({ runs, target, source }: OwnershipTreeNode): Promise<unk
   const { executeCommand } = vscode.commands;
   if (runs === "preview") return executeCommand(previewApplyCommand, target);
   if (runs === "download") return executeCommand(allowFetchingCommand);
-  if (runs !== "connect" || source === undefined) return executeCommand("fieldOwnership.checkWorkspace");
+  if (runs === "refresh") return executeCommand(refreshCommand);
+  if (runs === "chooseBase") return executeCommand("fieldOwnership.chooseBase");
+  if (runs === "checkWorkspace") return executeCommand("fieldOwnership.checkWorkspace");
+  if (source === undefined) return executeCommand(connectCommand);
   // The file decides which cluster is meant, and the server knows only open files.
   await vscode.workspace.openTextDocument(vscode.Uri.parse(source.uri));
   return executeCommand(connectCommand, { uri: source.uri, position: source.range.start });

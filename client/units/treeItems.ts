@@ -1,4 +1,4 @@
-/** How the nodes of the Field Ownership view look, and what a click on each does. */
+/** How the nodes of the Changes view look, and what a click on each does. */
 import * as vscode from "vscode";
 import type { OwnershipTreeNode } from "../../shared/protocol/units.ts";
 import type { ManagerColorLookup } from "../owners/colors.ts";
@@ -22,6 +22,7 @@ const noteIcons: Readonly<Record<NonNullable<OwnershipTreeNode["icon"]>, readonl
   warning: ["warning", "list.warningForeground"],
   checking: ["loading~spin", "descriptionForeground"],
   connect: ["plug", "textLink.foreground"],
+  files: ["files", "descriptionForeground"],
   run: ["play", "textLink.foreground"],
 };
 
@@ -51,7 +52,8 @@ function chooseIcon({ kind, outcome, icon, label, isOwn, livePath }: OwnershipTr
   return new vscode.ThemeIcon(kind === "field" ? "symbol-field" : "info");
 }
 
-function chooseCollapsibleState({ kind, outcome, children = [], isLive }: OwnershipTreeNode): vscode.TreeItemCollapsibleState {
+function chooseCollapsibleState({ kind, outcome, children = [], isLive, isExpanded }: OwnershipTreeNode): vscode.TreeItemCollapsibleState {
+  if (isExpanded !== undefined) return isExpanded ? vscode.TreeItemCollapsibleState.Expanded : vscode.TreeItemCollapsibleState.Collapsed;
   if (children.length === 0 && !isLive) return vscode.TreeItemCollapsibleState.None;
   return kind === "unit" && outcome !== "unchanged" ? vscode.TreeItemCollapsibleState.Expanded : vscode.TreeItemCollapsibleState.Collapsed;
 }

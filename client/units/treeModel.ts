@@ -1,9 +1,11 @@
 /**
- * The nodes of the Field Ownership view. VS Code drops clicks while it reloads a tree, so new nodes are fetched first, and the
- * tree is reloaded only if they differ.
+ * The nodes of the Changes view: the user's changes, and below them the units of the open files. VS Code drops clicks while it reloads a
+ * tree, so new nodes are fetched first, and the tree is reloaded only if they differ.
  */
+import * as vscode from "vscode";
 import {
   applyUnitTreeRequest,
+  type ChangesTree,
   fieldManagerTreeRequest,
   type OpenFilesParams,
   type OwnershipTreeNode,
@@ -12,52 +14,111 @@ import type { FeatureHost } from "../feature.ts";
 
 export interface TreeModel {
   getChildren(parent?: OwnershipTreeNode): Promise<OwnershipTreeNode[]>;
-  /** Fetches the nodes for the open files, and returns whether they changed, so that the tree must be reloaded. */
-  update(): Promise<boolean>;
+  /** Fires when the tree must be reloaded. */
+  readonly onDidChange: vscode.Event<undefined>;
+  setChanges(changes: ChangesTree | null): void;
+  /** Sets what Check Workspace has found; undefined if its results are not shown. */
+  setCheckSummary(summary: string | undefined): void;
+  /** Unfolds the units of the open files. */
+  revealUnits(): void;
+  setVisible(isVisible: boolean): Promise<void>;
+  /** Fetches the units and the managers again, as far as they have been unfolded. */
+  update(): Promise<void>;
 }
 
 export function createTreeModel(host: FeatureHost, listOpenFiles: () => OpenFilesParams): TreeModel {
-  let unitNodes: readonly OwnershipTreeNode[] = [];
+  const changeEmitter = host.register(new vscode.EventEmitter<undefined>());
+  let changes: ChangesTree | null = null;
+  let checkSummary: string | undefined;
+  /** Undefined until VS Code asks for them. */
+  let unitNodes: readonly OwnershipTreeNode[] | undefined;
   let managerNodesByObject = new Map<string, readonly OwnershipTreeNode[]>();
-  /** The ids of the objects whose managers VS Code has asked for since the last reload. */
-  const expandedObjectIds = new Set<string>();
-  let latestUpdateId = 0;
+  /** The objects whose managers VS Code has asked for since the last reload. */
+  const expandedObjectsById = new Map<string, OwnershipTreeNode>();
+  let [isVisible, revealCount, latestUpdateId] = [false, 0, 0];
 
+  const fetchUnitNodes = (): Promise<readonly OwnershipTreeNode[]> => host.request(applyUnitTreeRequest, listOpenFiles());
   const fetchManagerNodes = async ({ target }: OwnershipTreeNode): Promise<readonly OwnershipTreeNode[]> =>
     target ? host.request(fieldManagerTreeRequest, target) : [];
 
+  function reload(): void {
+    // Managers that are folded now are not kept current, so they are fetched when they are next unfolded.
+    managerNodesByObject = new Map([...managerNodesByObject].filter(([id]) => expandedObjectsById.has(id)));
+    expandedObjectsById.clear();
+    changeEmitter.fire(undefined);
+  }
+
+  async function listUnitNodes(): Promise<readonly OwnershipTreeNode[]> {
+    // An empty tree fetches its own nodes, so that it does not depend on a reload that arrives while VS Code is still loading it.
+    if (!unitNodes?.length && host.isServerStarted()) {
+      const firstUnits = await fetchUnitNodes();
+      if (!unitNodes?.length) unitNodes = firstUnits;
+    }
+    return unitNodes ?? [];
+  }
+
+  /** VS Code remembers by its id whether a node is folded, so a group that must unfold gets a new one. */
+  function createUnitGroup(): OwnershipTreeNode {
+    if (checkSummary !== undefined)
+      return {
+        id: `workspace ${revealCount}`,
+        kind: "note",
+        label: "Workspace",
+        description: checkSummary,
+        icon: "files",
+        isExpanded: true,
+      };
+    return { id: `open ${revealCount}`, kind: "note", label: "Open files", description: "", icon: "files", isExpanded: revealCount > 0 };
+  }
+
+  async function update(): Promise<void> {
+    if (!isVisible || !host.isServerStarted()) return;
+    const updateId = ++latestUpdateId;
+    const newUnits = unitNodes === undefined && changes !== null ? undefined : await fetchUnitNodes();
+    const newManagers = new Map<string, readonly OwnershipTreeNode[]>();
+    for (const [id, object] of [...expandedObjectsById]) newManagers.set(id, await fetchManagerNodes(object));
+    if (updateId !== latestUpdateId) return;
+    const oldManagers = [...newManagers.keys()].map((id) => managerNodesByObject.get(id));
+    const hasChanged = JSON.stringify([unitNodes, oldManagers]) !== JSON.stringify([newUnits ?? unitNodes, [...newManagers.values()]]);
+    [unitNodes, managerNodesByObject] = [newUnits ?? unitNodes, newManagers];
+    if (hasChanged) reload();
+  }
+
   return {
+    update,
+    onDidChange: changeEmitter.event,
     async getChildren(parent) {
-      // An empty tree fetches its own nodes, so that it does not depend on a reload that arrives while VS Code is still loading it.
-      if (parent === undefined && unitNodes.length === 0 && host.isServerStarted()) {
-        const firstUnits = await host.request(applyUnitTreeRequest, listOpenFiles());
-        if (unitNodes.length === 0) unitNodes = firstUnits;
-      }
-      if (parent === undefined) return [...unitNodes];
+      if (parent === undefined)
+        return changes === null && checkSummary === undefined
+          ? [...(await listUnitNodes())]
+          : [...(changes?.nodes ?? []), createUnitGroup()];
       if (parent.children !== undefined) return prefixIdsWithParent(parent, parent.children);
-      expandedObjectIds.add(parent.id);
+      if (parent.kind !== "object") return prefixIdsWithParent(parent, await listUnitNodes());
+      expandedObjectsById.set(parent.id, parent);
       const children = managerNodesByObject.get(parent.id) ?? (await fetchManagerNodes(parent));
       managerNodesByObject.set(parent.id, children);
       return prefixIdsWithParent(parent, children);
     },
-    async update() {
-      const updateId = ++latestUpdateId;
-      const newUnits = await host.request(applyUnitTreeRequest, listOpenFiles());
-      const newManagers = new Map<string, readonly OwnershipTreeNode[]>();
-      for (const object of newUnits.flatMap((unit) => prefixIdsWithParent(unit, unit.children ?? []))) {
-        if (expandedObjectIds.has(object.id)) newManagers.set(object.id, await fetchManagerNodes(object));
-      }
-      if (updateId !== latestUpdateId) return false;
-      const oldManagers = [...newManagers.keys()].map((id) => managerNodesByObject.get(id));
-      const hasChanged = JSON.stringify([unitNodes, oldManagers]) !== JSON.stringify([newUnits, [...newManagers.values()]]);
-      [unitNodes, managerNodesByObject] = [newUnits, newManagers];
-      if (hasChanged) expandedObjectIds.clear();
-      return hasChanged;
+    setChanges(nextChanges) {
+      changes = nextChanges;
+      reload();
+    },
+    setCheckSummary(summary) {
+      checkSummary = summary;
+      reload();
+    },
+    revealUnits() {
+      revealCount++;
+      if (changes !== null) reload();
+    },
+    setVisible(isNowVisible) {
+      isVisible = isNowVisible;
+      return update();
     },
   };
 }
 
 /** Prefixes each child's ID with its parent's, since VS Code needs IDs that are unique in the whole tree. */
-export function prefixIdsWithParent(parent: OwnershipTreeNode, children: readonly OwnershipTreeNode[]): OwnershipTreeNode[] {
+function prefixIdsWithParent(parent: OwnershipTreeNode, children: readonly OwnershipTreeNode[]): OwnershipTreeNode[] {
   return children.map((child) => ({ ...child, id: `${parent.id}\n${child.id}` }));
 }

@@ -1,3 +1,4 @@
+/** The units of the open files and of Check Workspace: their rows in the Changes view, and their findings in Problems. */
 import * as vscode from "vscode";
 import { previewApplyCommand } from "../../shared/protocol/preview.ts";
 import {
@@ -11,61 +12,61 @@ import { debounce } from "../debounce.ts";
 import { isSyncedWithServer, revealSource, toRange } from "../documents.ts";
 import type { FeatureHost } from "../feature.ts";
 import type { LiveObjectViewer } from "../liveObjects.ts";
-import type { ManagerColorLookup } from "../owners/colors.ts";
 import type { ApplyPreviews } from "../preview/previews.ts";
 import { checkWorkspace } from "./checkWorkspace.ts";
-import { revealNodeCommand, toTreeItem } from "./treeItems.ts";
-import { createTreeModel } from "./treeModel.ts";
+import { revealNodeCommand } from "./treeItems.ts";
+import { createTreeModel, type TreeModel } from "./treeModel.ts";
 
-const viewId = "fieldOwnership.units";
 const debounceMs = 300;
 
-export function registerUnitView(
-  host: FeatureHost,
-  getManagerColor: ManagerColorLookup,
-  previews: ApplyPreviews,
-  liveObjects: LiveObjectViewer,
-): void {
-  const treeChangeEmitter = host.register(new vscode.EventEmitter<undefined>());
+export function registerUnits(host: FeatureHost, previews: ApplyPreviews, liveObjects: LiveObjectViewer): TreeModel {
   const diagnosticCollection = host.register(vscode.languages.createDiagnosticCollection("field-ownership-units"));
   const listOpenFiles = (): OpenFilesParams => ({ tabs: listTabUris(), previewed: previews.list().map(({ target }) => target.uri) });
   /** Identifies the check whose results are shown or awaited. */
   let workspaceCheck: { isRunning: boolean } | undefined;
 
   const model = createTreeModel(host, listOpenFiles);
-  const view = vscode.window.createTreeView<OwnershipTreeNode>(viewId, {
-    treeDataProvider: {
-      getChildren: model.getChildren,
-      getTreeItem: (node) => toTreeItem(node, getManagerColor),
-      onDidChangeTreeData: treeChangeEmitter.event,
-    },
-    showCollapseAll: true,
-  });
-
-  async function refreshTree(): Promise<void> {
-    if (view.visible && host.isServerStarted() && (await model.update())) treeChangeEmitter.fire(undefined);
-  }
 
   async function refresh(isCurrent: () => boolean): Promise<void> {
     if (!host.isServerStarted()) return;
     void vscode.commands.executeCommand("setContext", "fieldOwnership.isActive", true);
     const unitProblems = await host.request(unitProblemsRequest, listOpenFiles());
     if (isCurrent()) showProblems(diagnosticCollection, unitProblems);
-    await refreshTree();
+    await model.update();
   }
   const debouncedRefresh = debounce(host, debounceMs, refresh);
+
+  /** The file's own diagnostics take over at the moment that they arrive, so that none is shown twice. */
+  function handOverProblems(uri: vscode.Uri): void {
+    if (!diagnosticCollection.get(uri)?.length) return;
+    diagnosticCollection.delete(uri);
+    debouncedRefresh.schedule();
+  }
+
+  async function showUnits(): Promise<void> {
+    model.revealUnits();
+    await vscode.commands.executeCommand("setContext", "fieldOwnership.isActive", true);
+    await vscode.commands.executeCommand("fieldOwnership.changes.focus");
+  }
+
+  function showCheckSummary(summary: string | undefined): void {
+    model.setCheckSummary(summary);
+    void vscode.commands.executeCommand("setContext", "fieldOwnership.hasWorkspaceCheck", summary !== undefined);
+  }
 
   async function runWorkspaceCheck(): Promise<void> {
     if (workspaceCheck?.isRunning) return;
     const startedCheck = { isRunning: true };
     workspaceCheck = startedCheck;
     try {
-      view.message = "";
-      await vscode.commands.executeCommand("setContext", "fieldOwnership.isActive", true);
-      await vscode.commands.executeCommand(`${viewId}.focus`);
+      showCheckSummary("checking…");
+      await showUnits();
       const summary = await checkWorkspace(host, debouncedRefresh.schedule);
-      if (workspaceCheck === startedCheck)
-        view.message = `Workspace check at ${new Date().toLocaleTimeString([], { timeStyle: "short" })}: ${summary}.`;
+      const time = new Date().toLocaleTimeString([], { timeStyle: "short" });
+      if (workspaceCheck === startedCheck) showCheckSummary(`${summary} (checked at ${time})`);
+    } catch (error) {
+      if (workspaceCheck === startedCheck) showCheckSummary("not checked");
+      throw error;
     } finally {
       startedCheck.isRunning = false;
       debouncedRefresh.schedule();
@@ -76,7 +77,7 @@ export function registerUnitView(
   async function clearWorkspaceCheck(): Promise<void> {
     if (workspaceCheck === undefined) return;
     workspaceCheck = undefined;
-    view.message = "";
+    showCheckSummary(undefined);
     await host.request(checkWorkspaceRequest, { uris: [] });
     debouncedRefresh.schedule();
   }
@@ -90,7 +91,8 @@ export function registerUnitView(
 
   const { registerCommand } = vscode.commands;
   host.register(
-    view,
+    // The units once had a view of their own, whose command may be bound to a key.
+    registerCommand("fieldOwnership.units.focus", showUnits),
     registerCommand("fieldOwnership.checkWorkspace", runWorkspaceCheck),
     registerCommand("fieldOwnership.clearWorkspaceCheck", clearWorkspaceCheck),
     registerCommand(
@@ -98,7 +100,7 @@ export function registerUnitView(
       (node?: OwnershipTreeNode) => node && vscode.commands.executeCommand(previewApplyCommand, node.target),
     ),
     registerCommand(revealNodeCommand, revealNode),
-    view.onDidChangeVisibility(() => refreshTree().catch(host.logError)),
+    host.pulledDiagnostics.event(handOverProblems),
     host.serverResults.event(debouncedRefresh.schedule),
     host.connections.onChange(clearWorkspaceCheck),
     host.connections.onContextChange(clearWorkspaceCheck),
@@ -107,6 +109,7 @@ export function registerUnitView(
     vscode.workspace.onDidOpenTextDocument(debouncedRefresh.scheduleFor),
     vscode.workspace.onDidChangeTextDocument(({ document }) => debouncedRefresh.scheduleFor(document)),
   );
+  return model;
 }
 
 function listTabUris(): readonly string[] {

@@ -40,7 +40,7 @@ export interface OwnershipTreeNode {
   readonly tooltip?: string;
   readonly outcome?: "fail" | "create" | "update" | "replace" | "delete" | "unchanged" | "notChecked" | "outOfScope";
   /** The icon of a node without an outcome. */
-  readonly icon?: "warning" | "checking" | "connect" | "run";
+  readonly icon?: "warning" | "checking" | "connect" | "run" | "files";
   /** What a click does, in place of revealing `source`. */
   readonly runs?: "preview" | "connect" | "refresh" | "chooseBase" | "download" | "checkWorkspace";
   readonly source?: FileLocation;

@@ -4,7 +4,7 @@ import { readFileSync, renameSync, rmSync } from "node:fs";
 import path from "node:path";
 import { pathToFileURL } from "node:url";
 import { onTestFinished } from "vitest";
-import { CodeLensRequest, DidChangeWatchedFilesNotification, FileChangeType } from "vscode-languageserver";
+import { CodeLensRequest, DidChangeWatchedFilesNotification, DidSaveTextDocumentNotification, FileChangeType } from "vscode-languageserver";
 import type { StatusBarState } from "../../shared/messages.ts";
 import { type ChangesTree, changesTreeRequest, type OwnershipTreeNode, unitProblemsRequest } from "../../shared/protocol/units.ts";
 import type { LspClient } from "./lspClient.ts";
@@ -18,6 +18,9 @@ export interface EditedRepository extends Omit<Repository, "root"> {
   open(name: string): Promise<void>;
   /** Edits a file without saving it. */
   type(name: string, from: string, to: string): Promise<void>;
+  save(name: string): Promise<void>;
+  /** Discards the file's unsaved edits. */
+  close(name: string): Promise<void>;
   remove(name: string, newName?: string): Promise<void>;
   getTree(): Promise<ChangesTree | null>;
   getView(): Promise<string>;
@@ -64,6 +67,14 @@ export async function editRepository({ root, write, git, commit }: Repository, o
       if (text === texts.get(name)) throw new Error(`${name} lacks ${from}`);
       texts.set(name, text);
       await editor.change(uriOf(name), text);
+    },
+    async save(name: string): Promise<void> {
+      write(name, texts.get(name) ?? "");
+      await editor.connection.sendNotification(DidSaveTextDocumentNotification.type, { textDocument: { uri: uriOf(name) } });
+      await notify(name);
+    },
+    async close(name: string): Promise<void> {
+      if (texts.delete(name)) await editor.close(uriOf(name));
     },
     async remove(name: string, newName?: string): Promise<void> {
       if (newName === undefined) rmSync(path.join(root, name), { recursive: true });

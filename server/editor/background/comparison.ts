@@ -31,7 +31,7 @@ import { type ClusterFailures, createClusterFailures } from "./clusterFailures.t
 import { addSupplements, findSupplements, hasCheckedObject, isIncomplete } from "./fallback.ts";
 import { type KeptWorkspace, keepWorkspace } from "./keptWorkspace.ts";
 import type { ChangesQueries, Comparison } from "./model.ts";
-import { markOldProblems } from "./oldProblems.ts";
+import { markOldProblems, withSavedObjectsOf } from "./oldProblems.ts";
 import { classifyInSlices, yieldToTyping } from "./yielding.ts";
 
 export interface ComparisonRequest {
@@ -341,7 +341,7 @@ async function listBaseInputs({ root, commit }: Revision, options: WorkspaceOpti
 
 async function openBaseline(revision: Revision, options: WorkspaceOptions, inputFiles: readonly string[]): Promise<Baseline> {
   const { head, openRevisionWorkspace } = openServiceWorkspaces(options);
-  const base = await keepWorkspace(openRevisionWorkspace(revision));
+  const base = await keepWorkspace(withSavedObjectsOf(openRevisionWorkspace(revision), head));
   const texts = await readTexts(inputFiles, (file) => toMountPath(revision, file));
   return { commit: revision.commit, files: new Set(inputFiles), texts, head: await keepWorkspace(head), base, states: new Map() };
 }

@@ -21,8 +21,6 @@ export interface Comparison {
   readonly uncheckedFiles?: readonly ChangedFile[];
   /** Why there are no plans although files may have changed. */
   readonly problem?: string;
-  readonly clusterProblem?: string;
-  readonly coversOnlyUnpushed?: true;
 }
 
 export interface Changes {

@@ -1,6 +1,7 @@
 /** Marks the problems that were there before the user's changes: those that the base has too, against the same cluster. */
 
 import { getOrCompute, memoize } from "../../../shared/fieldpath/collections.ts";
+import type { Workspace } from "../../repository/catalog/model.ts";
 import { getObjectId } from "../../repository/deployers/objectId.ts";
 import { identifyAcrossRevisions, markPreexisting } from "../../unit/plan/preexisting.ts";
 import { listFindings } from "../../unit/plan/summary.ts";
@@ -20,12 +21,20 @@ export async function markOldProblems(
     signal.throwIfAborted();
     const { unit } = plan;
     const basePlans = getBasePlansByUnitId(cache);
-    const basePlan = listFindings([plan]).some(mayBeOld) ? await getOrCompute(basePlans, unit.id, () => planBase(service, plan)) : undefined;
+    const basePlan = listFindings([plan]).some(mayBeOld)
+      ? await getOrCompute(basePlans, unit.id, () => planBase(service, plan))
+      : undefined;
     // An edit may have cut the plan of the base short.
     if (signal.aborted) basePlans.delete(unit.id);
     markedPlans.push(basePlan ? markOldErrors(markPreexisting(plan, basePlan), basePlan, await service.listEditedObjects(unit)) : plan);
   }
   return markedPlans;
+}
+
+/** Saved live objects are the cluster and not part of a revision, so the base gets those of the working tree. */
+export function withSavedObjectsOf<Base extends Workspace>(base: Base, { files }: Workspace): Base {
+  const { findSavedLiveObject, hasSavedLiveObjects, findSavedMentioning } = files;
+  return { ...base, files: { ...base.files, findSavedLiveObject, hasSavedLiveObjects, findSavedMentioning } };
 }
 
 /** A base that cannot be planned excuses nothing. */

@@ -30,7 +30,10 @@ export function handleExplanations(context: LspHandlerContext): void {
   handleRequest(context, explainErrorRequest, requestFailed, async (session, { text, uris }, token) => {
     const explainer = createErrorExplainer(text);
     if (explainer === undefined) return { problem: noErrorRecognizedMessage };
-    for await (const plan of getStore(session).check.planFiles(toFilePaths(uris), { ...explainer.planOptions, signal: toAbortSignal(token) }))
+    for await (const plan of getStore(session).check.planFiles(toFilePaths(uris), {
+      ...explainer.planOptions,
+      signal: toAbortSignal(token),
+    }))
       explainer.addPlan(plan);
     return { errors: explainer.explain() };
   });

@@ -16,7 +16,8 @@ const choiceOutdatedMessage = "This choice is no longer available: the source or
 
 export function handlePreviews(context: LspHandlerContext): void {
   const { connection, documents } = context;
-  const findOpenDocument = (file: string): TextDocument | undefined => [...documents.values()].find(({ uri }) => (toFilePath(uri) ?? uri) === file);
+  const findOpenDocument = (file: string): TextDocument | undefined =>
+    [...documents.values()].find(({ uri }) => (toFilePath(uri) ?? uri) === file);
 
   function planPreview(session: Session, target: PreviewApplyParams): Promise<readonly Plan[]> {
     context.subscribeToLiveChanges(target.uri);

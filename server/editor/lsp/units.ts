@@ -70,7 +70,9 @@ export function handleUnitViews(context: LspHandlerContext): void {
   handleRequest(context, applyUnitTreeRequest, [requestFailedNode], async (session, openFiles) => {
     const units = buildUnitTree(await listResults(session, openFiles));
     const { problem } = getStore(session).getSnapshot().check;
-    return problem === undefined ? units : [createNote("gap", "Other units not checked", { description: problem, outcome: "notChecked" }), ...units];
+    return problem === undefined
+      ? units
+      : [createNote("gap", "Other units not checked", { description: problem, outcome: "notChecked" }), ...units];
   });
   handleRequest(context, fieldManagerTreeRequest, [], async (session, target) => {
     const previewedObject = await planObject(session, target);

@@ -7,6 +7,8 @@ import { listHoverLinkFixes } from "../../checks/fixes/fixes.ts";
 import { buildHover, buildLiveObjectHover, type Hover } from "../../checks/hovers/hover.ts";
 import type { HoverRequest } from "../../checks/hovers/hoverLines.ts";
 import { escapeMarkdown } from "../../checks/printers/markdown.ts";
+import { removesObject } from "../../checks/rules/removals/removesObject.ts";
+import { getObjectId } from "../../repository/deployers/objectId.ts";
 import type { FileAnalyzer } from "../../unit/analysis/analysis.ts";
 import { listFixesInRange } from "../../unit/analysis/fileFixes.ts";
 import type { UnitBuild } from "../../unit/builds/builds.ts";
@@ -18,6 +20,7 @@ import { isComparedWithLive } from "../../unit/openFiles/documentCache.ts";
 import type { LocatedObject, OpenFile, YamlDocument } from "../../unit/openFiles/openFile.ts";
 import { hasUnparsedRanges, mapOffsetToLastParse, mapRangeToCurrentText } from "../../unit/openFiles/unfinished.ts";
 import { explainSkippedFileRole, formatNotChecked } from "../../unit/plan/skipping.ts";
+import { listFindings } from "../../unit/plan/summary.ts";
 import { describeObjectVerdict } from "../../unit/plan/verdicts.ts";
 import { isRenderedPosition, type QueryContext } from "../../unit/queries/context.ts";
 import { listFixesInScope } from "../../unit/queries/fixes.ts";
@@ -27,16 +30,18 @@ import type { DryRunReport } from "../../unit/types/plan.ts";
 import type { LocatedFix, LocatedHover } from "../../unit/types/session.ts";
 import type { StandingFinder } from "../store/model.ts";
 import { findCoveringPlan } from "../store/standing.ts";
-import { listFindings } from "../../unit/plan/summary.ts";
-import { removesObject } from "../../checks/rules/removals/removesObject.ts";
-import { getObjectId } from "../../repository/deployers/objectId.ts";
 
 /** The longest that a hover waits for a live object. */
 const hoverWaitMs = 250;
 /** How many differences between a dry run and the prediction a hover lists. */
 const maxDryRunDetails = 5;
 
-export async function findHover(context: QueryContext, uri: string, offset: number, findStanding?: StandingFinder): Promise<LocatedHover | undefined> {
+export async function findHover(
+  context: QueryContext,
+  uri: string,
+  offset: number,
+  findStanding?: StandingFinder,
+): Promise<LocatedHover | undefined> {
   const { analysis, builds, sources, verifications, waitUntilReadyWhileTyping, findBuildAt, findObjectPositionAt } = context;
   const { openFiles, live } = sources;
   await waitUntilReadyWhileTyping();
@@ -103,7 +108,12 @@ function mayRemoveObjects(context: QueryContext, file: OpenFile, findStanding: S
 }
 
 /** States the result for an object of the file or of one of its builds. */
-function describeVerdictOf(context: QueryContext, file: OpenFile, object: LocatedObject, findStanding?: StandingFinder): string | undefined {
+function describeVerdictOf(
+  context: QueryContext,
+  file: OpenFile,
+  object: LocatedObject,
+  findStanding?: StandingFinder,
+): string | undefined {
   const units = outlineFileUnits(context, file);
   const unit = units.find(({ build }) => (build?.file ?? file) === object.file);
   const planned = unit?.plan.objects.find((candidate) => candidate.object === object.summary.key);

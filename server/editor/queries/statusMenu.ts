@@ -25,7 +25,12 @@ import type { LiveStatus, Plan } from "../../unit/types/plan.ts";
 import type { StandingFinder } from "../store/model.ts";
 import { describeFileStatus, listUnitStatuses, needsHelmReleaseChoice } from "./unitStatus.ts";
 
-export async function buildStatusMenu(context: QueryContext, file: OpenFile, offset: number, findStanding?: StandingFinder): Promise<StatusMenu> {
+export async function buildStatusMenu(
+  context: QueryContext,
+  file: OpenFile,
+  offset: number,
+  findStanding?: StandingFinder,
+): Promise<StatusMenu> {
   const { builds, sources } = context;
   const [build, plans] = [builds.getBuild(file), planOpenFile(context, file)];
   const [candidate] = listBuilds(builds.listUnits(file), "candidate");

@@ -9,7 +9,15 @@ import type { ObjectQueries, SessionHost } from "../../unit/types/session.ts";
 import type { Changes, ChangesQueries } from "../background/model.ts";
 import { selectFilePlans } from "../views/changes/filePlans.ts";
 import type { FileStanding, PlanSnapshot, PlanWithOrigin, UnitWithPlans } from "./model.ts";
-import { chooseUnitPlan, findCommitPlan, findCoveringPlan, findFileStanding, isCheckCurrent, isKnownToCommit, isOfChanges } from "./standing.ts";
+import {
+  chooseUnitPlan,
+  findCommitPlan,
+  findCoveringPlan,
+  findFileStanding,
+  isCheckCurrent,
+  isKnownToCommit,
+  isOfChanges,
+} from "./standing.ts";
 import { listUnitResults } from "./unitResults.ts";
 import { createWorkspaceCheck, type WorkspaceCheck } from "./workspaceCheck.ts";
 
@@ -95,7 +103,12 @@ export function createPlanStore({ session, changes, findOpenText }: StoreSources
     for (const plan of standingPlans)
       if (!ownPlans.includes(plan)) commitPlans.push(target.object === undefined ? await replanIfChecked(snapshot, plan) : plan);
     const objectIds = new Set(selectObjectIds([...commitPlans, ...ownPlans]));
-    const options: PlanOptions = { ...details, states: true, snapshots: true, detailsFor: ({ object }) => objectIds.has(getViewObjectId(object)) };
+    const options: PlanOptions = {
+      ...details,
+      states: true,
+      snapshots: true,
+      detailsFor: ({ object }) => objectIds.has(getViewObjectId(object)),
+    };
     const key = JSON.stringify([details, ...objectIds]);
     const detailedPlans = (await Promise.all(commitPlans.map((plan) => addDetails(snapshot, plan, options, key)))).flat();
     const detailedFilePlans = ownPlans.length === 0 ? [] : await session.getPlans(target.uri, options);

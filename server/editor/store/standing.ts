@@ -9,6 +9,7 @@
 
 import { getOrCompute, groupByEachKey, memoize } from "../../../shared/fieldpath/collections.ts";
 import { getObjectId } from "../../repository/deployers/objectId.ts";
+import { losesData } from "../../unit/plan/dataLoss.ts";
 import { isForOtherCluster } from "../../unit/plan/otherCluster.ts";
 import { listFindings, summarize } from "../../unit/plan/summary.ts";
 import type { Plan, PlannedObject } from "../../unit/types/plan.ts";
@@ -29,7 +30,9 @@ const indexPlans = memoize((plans: readonly Plan[]) => {
 
 const listArrivingIds = memoize(
   (plans: readonly Plan[]) =>
-    new Set(plans.flatMap(({ objects }) => objects.flatMap(({ object, handover }) => (handover?.role === "arrives" ? getObjectId(object) : [])))),
+    new Set(
+      plans.flatMap(({ objects }) => objects.flatMap(({ object, handover }) => (handover?.role === "arrives" ? getObjectId(object) : []))),
+    ),
 );
 
 /** Lists the plans that read a file or blame it. */
@@ -54,7 +57,9 @@ export function findCommitPlan({ changes, check }: PlanSnapshot, unitId: string)
 export function findCoveringPlan(plans: readonly Plan[], { unit }: Plan): Plan | undefined {
   const { file } = unit.declaredAt;
   const hasManifest = ({ objects }: Plan): boolean => objects.some((planned) => planned.file === file);
-  return indexPlans(plans).byUnitId.get(unit.id) ?? (unit.source.kind === "files" ? listPlansOfFile(plans, file).find(hasManifest) : undefined);
+  return (
+    indexPlans(plans).byUnitId.get(unit.id) ?? (unit.source.kind === "files" ? listPlansOfFile(plans, file).find(hasManifest) : undefined)
+  );
 }
 
 export function isCheckCurrent({ check }: PlanSnapshot, { texts }: Plan): boolean {
@@ -129,7 +134,7 @@ const describeAnswer = memoize((plan: Plan): string => {
 /** Whether an object fails by the open file's plan, and the commit's neither says so nor can rule it out. A loss of data outranks that. */
 function knowsOfFailure({ objects }: Plan, plan: Plan): boolean {
   const failing = objects.filter(({ action, verified }) => action === "fail" || verified?.accepted === false);
-  if (failing.length === 0 || isForOtherCluster(plan) || listFindings([plan]).some(isHarm)) return false;
+  if (failing.length === 0 || isForOtherCluster(plan) || listFindings([plan]).some(losesData)) return false;
   const plannedById = new Map(plan.objects.map((planned) => [getObjectId(planned.object), planned]));
   return failing.some(({ object, verified }) => {
     const planned = plannedById.get(getObjectId(object));

@@ -114,7 +114,8 @@ export function createWorkspaceCheck({ createService, readText, onChange }: Chec
 
   function onEdit(file: string): void {
     unsavedFiles.add(file);
-    if (inputs.files.length > 0 && !result.editedFiles.has(file)) result = { ...result, editedFiles: new Set([...result.editedFiles, file]) };
+    if (inputs.files.length > 0 && !result.editedFiles.has(file))
+      result = { ...result, editedFiles: new Set([...result.editedFiles, file]) };
   }
 
   function onDiskChange(files: readonly string[]): void {

@@ -21,7 +21,9 @@ export function markPreexisting(plan: Plan, basePlan: Plan): Plan {
   const formerKeys = new Set(listFindings([basePlan]).map(identifyAcrossRevisions));
   function mark<F extends PlanFinding>(finding: F, isApplied: boolean): F {
     const happensNow = isApplied && /change|data/i.test(finding.verdict);
-    return mayBePreexisting(finding) && !happensNow && formerKeys.has(identifyAcrossRevisions(finding)) ? { ...finding, isPreexisting: true } : finding;
+    return mayBePreexisting(finding) && !happensNow && formerKeys.has(identifyAcrossRevisions(finding))
+      ? { ...finding, isPreexisting: true }
+      : finding;
   }
   return {
     ...plan,

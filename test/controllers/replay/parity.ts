@@ -1,9 +1,9 @@
 /** Plans a recorded commit in each way that the product offers, since all of them must give the answer of the whole run. */
 import { deepStrictEqual, doesNotMatch, match, strictEqual } from "node:assert";
 import { join, relative } from "node:path";
-import { createPlanStore } from "../../../server/editor/store/planStore.ts";
 import type { Session } from "../../../server/editor/session/model.ts";
 import { openSession } from "../../../server/editor/session/openSession.ts";
+import { createPlanStore } from "../../../server/editor/store/planStore.ts";
 import { manifestExtensions } from "../../../server/io/files/inputNames.ts";
 import { losesData } from "../../../server/unit/plan/dataLoss.ts";
 import { listFindings } from "../../../server/unit/plan/summary.ts";

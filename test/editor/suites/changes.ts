@@ -62,4 +62,14 @@ export const run: () => Promise<void> = suite({
     await shows(treeRow, "files/uploadsPersistentVolumeClaim");
     await pictures("changes-delete");
   },
+
+  "one view has an object's managers, and the units of the open files folded below": async () => {
+    await click(`${treeRow}:has-text("files/uploads") .monaco-tl-twistie.collapsible`, "");
+    await shows(treeRow, "field");
+    assert.equal((await textsOf(".sidebar .pane-header")).length, 1);
+    await open("wiki/deployment.yaml");
+    await click(treeRow, "Open files");
+    await shows(treeRow, "Deployment wiki");
+    await pictures("changes-managers");
+  },
 });

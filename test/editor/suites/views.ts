@@ -1,4 +1,4 @@
-/** Preview Apply, the owners and the Field Ownership view, for a plain file, overlays and a chart, by mouse and by keyboard. */
+/** Preview Apply, the owners and the units in the Changes view, for a plain file, overlays and a chart, by mouse and by keyboard. */
 import assert from "node:assert/strict";
 import { env } from "node:process";
 import * as vscode from "vscode";
@@ -190,8 +190,13 @@ export const run: () => Promise<void> = suite({
     await executeCommand("workbench.actions.view.problems");
     await shows(node, "Deployment api");
     await pictures("workspace");
+    const countsOnOpening: number[] = [];
+    const listener = vscode.languages.onDidChangeDiagnostics(() => countsOnOpening.push(errorsIn("base/api.yaml")));
     await click(node, "Deployment api");
     await shows(lens, "Apply of prod");
+    await eventually("the file's own diagnostics", () => assert.ok(countsOnOpening.length > 0));
+    listener.dispose();
+    assert.deepEqual([...new Set(countsOnOpening)], [1]);
     await click(`${node}.selected .action-label[aria-label^="Preview Apply"]`, "");
     await showsInPreview("Apply of prod will fail");
     await eventually("no duplicates", () => assert.deepEqual(counts(), [4, 1, 1]));

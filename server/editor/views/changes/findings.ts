@@ -45,7 +45,9 @@ const listPlannedFindings = memoize((plans: readonly Plan[]) =>
 );
 
 export function reviseFindings(ownFindings: readonly ShownFinding[], plans: readonly Plan[], file: string, text: string): FindingRevision {
-  const readingPlans = listPlansOfFile(plans, file).filter(({ texts, unit }) => texts.files.includes(file) || unit.declaredAt.file === file);
+  const readingPlans = listPlansOfFile(plans, file).filter(
+    ({ texts, unit }) => texts.files.includes(file) || unit.declaredAt.file === file,
+  );
   const planned = listPlannedFindings(plans);
   const listed = new Set(planned.map(({ finding }) => finding));
   const twinsById = groupBy(listOccurrences(readingPlans), ({ finding }) => identifyInUnit(finding));

@@ -29,7 +29,8 @@ export function buildChangesTree(changes: Changes): ChangesTree | undefined {
   const plans = allPlans.filter((plan) => !isForOtherCluster(plan));
   const causedPlans = plans.map((plan) => selectCausedByChanges(plan));
   const clusterProblem = comparisons.find((comparison) => comparison.clusterProblem !== undefined)?.clusterProblem;
-  const isSimulated = clusterProblem !== undefined || comparisons.some((comparison) => comparison.isSimulated && comparison.plans.length > 0);
+  const isSimulated =
+    clusterProblem !== undefined || comparisons.some((comparison) => comparison.isSimulated && comparison.plans.length > 0);
   const places = isSimulated ? ["no cluster"] : new Set(plans.flatMap(({ objects }) => objects.flatMap((one) => getPlaceName(one) ?? [])));
   const header = [`since ${formatList([...new Set(comparisons.map(({ ref }) => ref))])}`, ...[...places].slice(0, 2)].join(" · ");
   const harms = buildFindingNodes(plans, (finding) => isHarm(finding) && !finding.isPreexisting);
@@ -90,7 +91,11 @@ function buildClusterNode(plan: Plan | undefined, clusterProblem: string | undef
   });
 }
 
-const chooseBaseNode = createNote("base", "Choose Base…", { description: "pushed commits are not covered", icon: "run", runs: "chooseBase" });
+const chooseBaseNode = createNote("base", "Choose Base…", {
+  description: "pushed commits are not covered",
+  icon: "run",
+  runs: "chooseBase",
+});
 const checkWorkspaceNode = createNote("check", "Check Workspace", { description: "plan every unit", icon: "run", runs: "checkWorkspace" });
 
 function createGroup(
@@ -120,7 +125,10 @@ function describeVerdict({ comparisons }: Changes, plans: readonly Plan[], notCh
   if (openChanges !== "" && (shownCounts[outcome] === 0 || outcome === "outOfScope"))
     return createNote("verdict", appendVerdict(openChanges, plans), { outcome: "notChecked" });
   if (shownCounts[outcome] === 0 || outcome === "outOfScope") {
-    const look = { description: formatActionCounts(shownCounts), ...((notCheckedCount > 0 || isPartial) && { outcome: "notChecked" as const }) };
+    const look = {
+      description: formatActionCounts(shownCounts),
+      ...((notCheckedCount > 0 || isPartial) && { outcome: "notChecked" as const }),
+    };
     return createNote("verdict", appendVerdict(describeNone("object changes"), plans), look);
   }
   // The most urgent count leads, since a narrow view cuts off the end.

@@ -181,7 +181,7 @@ test("an object that kubectl leaves behind is a change", async () => {
 test("a folder that loses its Application is not taken for a new one", async () => {
   const { remove, viewWith } = await start();
   await remove("apps/wiki.yaml");
-  expect(await viewWith("Data loss: claim wiki/wiki-data")).toMatch(/^.*\n3 to delete\n/);
+  expect(await viewWith("Data loss: claim wiki/wiki-data")).toMatch(/^.*\nData loss: .*\n3 to delete\n/);
 });
 
 test("a finding that only the commit has offers its fix", async () => {
@@ -203,7 +203,7 @@ test("a warning that the base had stays in its file, and is folded in the view",
   const { type, open, viewWith, getSquiggles } = await editRepository(repositoryWith(readData("reviews/old-warnings-fill-comment")));
   await type("all/deployment.yaml", "1.0.0", "1.1.0");
   const view = await viewWith(/to update|fail|not checked/);
-  expect(view).toContain("4 problems that the base had");
+  expect(view).toContain("4 problems were already there");
   expect(view).not.toMatch(/^\d+ warnings?/m);
   await open("all/roles.yaml");
   expect(await getSquiggles("all/roles.yaml")).toHaveLength(4);
@@ -216,6 +216,13 @@ test("without a cluster, the view and the status say what was not seen", async (
     /^since origin\/main · no cluster\n[\s\S]*Connect to Cluster… \(other managers' fields were not seen\)$/,
   );
   expect((await getStatus("wiki/deployment.yaml"))?.tooltip).toContain("other managers' fields were not seen");
+});
+
+test("without a cluster, the preview does not call the base live", async () => {
+  const { type, editor, uriOf } = await start();
+  await type("wiki/deployment.yaml", "wiki:5", "wiki:6");
+  const { diffs } = await editor.connection.sendRequest<ApplyPreview>(previewApplyRequest, { uri: uriOf("wiki/deployment.yaml") });
+  expect(diffs[0]?.before).toContain("# As deployed from origin/main (no cluster was read)");
 });
 
 test("an outdated verdict reads as checking, and a finding elsewhere in the file moves with its line", async () => {
@@ -286,8 +293,12 @@ test("a Secret's value is in no answer", async () => {
   expect(JSON.stringify(answers)).not.toMatch(/planted|cGxhbnRlZ/);
 });
 
+const exported = { ...configMap("exported"), metadata: { name: "exported", managedFields: [] } };
+
 test.each([
   ["vendor/operator.yaml", applications["wiki/claim.yaml"] ?? "", "files in vendor"],
+  ["vendor/operator.json", JSON.stringify(configMap("operator")), "operator.json"],
+  ["plain/list.yaml", `apiVersion: v1\nkind: List\nitems:\n- ${JSON.stringify(exported)}\n`, "a saved copy of a cluster"],
   ["dump.json", applications["live.json"] ?? "", "a saved copy of a cluster"],
 ])("a changed %s that no unit reads is not checked", async (file, text, reason) => {
   const { write, notify, viewWith, getTree } = await start();

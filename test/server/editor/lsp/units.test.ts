@@ -124,9 +124,13 @@ test("Check Workspace covers closed files, and its results follow edits and the 
 
 test("a cancelled check says that it is incomplete", async () => {
   const files = Object.fromEntries(Array.from({ length: 60 }, (_, index) => [`app-${index}/web.yaml`, manifest]));
-  const { editor, uriOf } = await startWorkspace(files);
+  const { editor, uriOf, request } = await startWorkspace(files);
   const cancellation = new CancellationTokenSource();
   editor.connection.onNotification(checkProgressNotification, () => cancellation.cancel());
   const summary = await editor.connection.sendRequest(checkWorkspaceRequest, { uris: Object.keys(files).map(uriOf) }, cancellation.token);
   expect(summary).toMatch(/^cancelled after \d+ units?, so the results are incomplete$/);
+  expect((await request(applyUnitTreeRequest, withTabs()))[0]).toMatchObject({
+    outcome: "notChecked",
+    description: "the check was cancelled",
+  });
 });

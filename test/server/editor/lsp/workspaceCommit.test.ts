@@ -53,8 +53,9 @@ test("while a file of the unit that gives the claim up is open", async () => {
   const uri = await open("apps/settings.yaml");
   await editor.until(
     async () => editor.statuses.get(uri)?.text ?? "",
-    (text) => !text.includes("not checked") && /data loss|change/.test(text),
+    (text) => text.startsWith("no change"),
   );
   const units = await request(applyUnitTreeRequest, { tabs: [uri], previewed: [] });
   expect(units.find(({ label }) => label === "apps")?.description).toBe("1 unchanged");
+  expect(JSON.stringify(await editor.diagnostics(uri))).not.toContain("Data loss");
 });

@@ -1,0 +1,198 @@
+/** All surfaces of the editor give one answer, and tell what the user's changes cause from what was already there. */
+import { expect, test } from "vitest";
+import { type ApplyPreview, previewApplyRequest } from "../../../../shared/protocol/preview.ts";
+import {
+  applyUnitTreeRequest,
+  changesStatusUri,
+  fieldManagerTreeRequest,
+  type OwnershipTreeNode,
+} from "../../../../shared/protocol/units.ts";
+import { type EditedRepository, editRepository } from "../../../support/changes.ts";
+import { repositoryWith } from "../../../support/repository.ts";
+import { liveObject, manifest } from "../../../support/shop.ts";
+
+const settings = { live: { files: ["live/**"] }, cluster: { connect: "off" } };
+const names = ["web", "api"] as const;
+const printManifest = (name: string, replicas = 3, tag = 1): string =>
+  manifest.replace("name: web", `name: ${name}`).replace("replicas: 3", `replicas: ${replicas}`).replace("web:1", `web:${tag}`);
+const overlay = { "plain/kustomization.yaml": "resources: [web.yaml, api.yaml]\n" };
+
+/** Two Deployments whose 3 replicas conflict with the autoscaler's 5. */
+function start(files: Readonly<Record<string, string>> = {}): Promise<EditedRepository> {
+  const entries = names.flatMap((name) => [
+    [`plain/${name}.yaml`, printManifest(name)],
+    [`live/${name}.json`, JSON.stringify(liveObject(name))],
+  ]);
+  return editRepository(repositoryWith({ ...Object.fromEntries(entries), ...files }), { settings });
+}
+
+test("solving a conflict does not make the folder's other conflicts mine", async () => {
+  const { type, viewWith, getTree, getStatus, getLenses, getProblems, editor } = await start();
+  await type("plain/web.yaml", "replicas: 3", "replicas: 5");
+  expect(await viewWith("already there")).toMatch(/\nNo object changes\n1 problem was already there\n {2}.*\(api.yaml:7\)$/);
+  expect((await getTree())?.harmCount).toBe(0);
+  expect(await getStatus("plain/web.yaml")).toMatchObject({ icon: "unchanged", text: expect.stringMatching(/^no change/) });
+  expect(await getLenses("plain/web.yaml")).toEqual(["1: Apply would change nothing"]);
+  expect(editor.statuses.get(changesStatusUri)).toBeUndefined();
+  expect(await getProblems()).toEqual([expect.stringMatching(/^plain\/api.yaml: Apply will fail/)]);
+});
+
+test("an overlay that still fails on an old conflict gets no tick", async () => {
+  const { type, viewWith, getStatus } = await start(overlay);
+  await type("plain/web.yaml", "replicas: 3", "replicas: 5");
+  await viewWith("1 problem was already there");
+  expect(await getStatus("plain/web.yaml")).toMatchObject({ icon: "information", tooltip: expect.stringContaining("already there") });
+});
+
+test("an old conflict that blocks an edit says so, and a new one counts", async () => {
+  const { type, viewWith, getTree, getStatus } = await start();
+  await type("plain/web.yaml", "web:1", "web:2");
+  expect(await viewWith("Your change is blocked by a problem that was already there")).toContain("1 problem was already there");
+  expect((await getTree())?.harmCount).toBe(0);
+  expect((await getStatus("plain/web.yaml"))?.text).toBe("your change is blocked by a problem that was already there");
+  await type("plain/web.yaml", "replicas: 3", "replicas: 4");
+  expect(await viewWith("file 4")).not.toContain("blocked");
+  expect((await getTree())?.harmCount).toBe(1);
+});
+
+test("a new .field-ownership.yaml makes no conflict mine", async () => {
+  const { write, notify, viewWith, getTree } = await start();
+  write(".field-ownership.yaml", "paths:\n- path: src/\n  deploymentInput: false\n");
+  await notify(".field-ownership.yaml");
+  expect(await viewWith("2 problems were already there")).not.toMatch(/will fail|blocked/);
+  expect((await getTree())?.harmCount).toBe(0);
+});
+
+test("an object of the changes has its managers below it", async () => {
+  const { type, viewWith, getTree, editor } = await start();
+  await type("plain/web.yaml", "web:1", "web:2");
+  await viewWith("blocked");
+  const [object] = (await getTree())?.nodes.find(({ kind }) => kind === "unit")?.children ?? [];
+  expect(object?.isLive).toBe(true);
+  const managers = await editor.connection.sendRequest<OwnershipTreeNode[]>(fieldManagerTreeRequest, object?.target);
+  expect(managers.map(({ label }) => label)).toEqual(['"team-cd"', "the autoscaler"]);
+});
+
+test("an edit that was discarded on disk does not change the advice", async () => {
+  const tolerate = (value: string): string => `${printManifest("web", 5)}      tolerations:\n      - {key: dedicated, value: ${value}}\n`;
+  const live = JSON.parse(JSON.stringify(liveObject()));
+  live.spec.template.spec.tolerations = [{ key: "dedicated", value: "shop" }, { key: "spot" }];
+  const fieldsV1 = { "f:spec": { "f:template": { "f:spec": { "f:tolerations": {} } } } };
+  live.metadata.managedFields.push({ manager: "scheduler", operation: "Update", apiVersion: "apps/v1", fieldsType: "FieldsV1", fieldsV1 });
+  const repository = repositoryWith({ "web.yaml": tolerate("shop"), "live/web.json": JSON.stringify(live) });
+  repository.write("web.yaml", tolerate("post"));
+  const { open, type, editor, uriOf, getSquiggles } = await editRepository(repository, {
+    settings: { ...settings, changes: { enabled: false } },
+  });
+  await open("web.yaml");
+  // VS Code keeps the document of a closed tab for a while, and reports a checkout as an edit.
+  await type("web.yaml", "value: post", "value: shop");
+  await editor.until(
+    () => getSquiggles("web.yaml"),
+    (squiggles) => squiggles.join().includes("Use the live value, or overwrite it"),
+  );
+  const range = { start: { line: 16, character: 8 }, end: { line: 16, character: 8 } };
+  const titles = (await editor.fixes(uriOf("web.yaml"), range, await editor.diagnostics(uriOf("web.yaml")))).map(({ title }) => title);
+  expect(titles).toContainEqual(expect.stringContaining("live value"));
+  expect(titles.join()).not.toContain("undoes your edit");
+});
+
+/** A linear congruential generator, whose high bits are good enough to choose steps. */
+function createPicker(seed: number): <Item>(items: readonly Item[]) => Item {
+  let state = seed;
+  return <Item>(items: readonly Item[]): Item => {
+    state = (Math.imul(state, 1_664_525) + 1_013_904_223) >>> 0;
+    return items[(state >>> 16) % items.length] as Item;
+  };
+}
+
+interface FileModel {
+  readonly name: string;
+  readonly file: string;
+  saved: { readonly replicas: number; readonly tag: number };
+  /** Undefined while the file is closed. */
+  typed?: FileModel["saved"] | undefined;
+  liveReplicas: number;
+}
+
+const getText = ({ typed, saved }: FileModel): FileModel["saved"] => typed ?? saved;
+const fails = (model: FileModel): boolean => getText(model).replicas !== model.liveReplicas;
+/** The commit has 3 replicas, so a conflict about those was already there. */
+const failsByChange = (model: FileModel): boolean => fails(model) && getText(model).replicas !== 3;
+const isBlocked = (model: FileModel): boolean => fails(model) && !failsByChange(model) && getText(model).tag !== 1;
+
+async function expectAgreement(workspace: EditedRepository, models: readonly FileModel[]): Promise<void> {
+  const { editor, uriOf, getTree, getView, getSquiggles, getLenses, getProblems } = workspace;
+  expect(await getView()).not.toContain("Checking…");
+  expect((await getTree())?.harmCount).toBe(models.filter(failsByChange).length);
+  expect(editor.statuses.get(changesStatusUri) !== undefined).toBe(models.some((model) => failsByChange(model) || isBlocked(model)));
+  const problems = await getProblems();
+  const tabs = models.flatMap(({ file, typed }) => (typed ? uriOf(file) : []));
+  const units = await editor.connection.sendRequest<OwnershipTreeNode[]>(applyUnitTreeRequest, { tabs, previewed: [] });
+  for (const model of models) {
+    const { name, file, typed, liveReplicas } = model;
+    const conflicts = fails(model) ? [expect.stringContaining(`(live ${liveReplicas}, file ${getText(model).replicas})`)] : [];
+    const listed = problems.filter((problem) => problem.startsWith(file));
+    if (typed === undefined) {
+      if (listed.length > 0 || failsByChange(model)) expect(listed).toEqual(conflicts);
+      continue;
+    }
+    expect(listed).toEqual([]);
+    expect(await getSquiggles(file)).toEqual(conflicts);
+    const action = fails(model) ? "fail" : typed.tag === 1 ? "unchanged" : "update";
+    const verdict = { fail: /will fail/, update: /would change 1 field/, unchanged: /change nothing|No change|is unchanged/ }[action];
+    const [uri, position] = [uriOf(file), { line: 1, character: 8 }];
+    const { diffs } = await editor.connection.sendRequest<ApplyPreview>(previewApplyRequest, { uri, position });
+    const hover = JSON.stringify(await editor.hover(uri, position));
+    for (const text of [(await getLenses(file)).join(), hover, diffs[0]?.after]) expect(text).toMatch(verdict);
+    const rows = units.flatMap(({ children = [] }) => children).filter(({ label }) => label === `Deployment ${name}`);
+    expect(rows.map(({ outcome }) => outcome)).toEqual([action]);
+    const icon = editor.statuses.get(uri)?.icon;
+    if (fails(model)) expect(icon).toBe("fails");
+    else if (!models.some(fails)) expect(icon).toMatch(action === "update" ? /^changes$/ : /^(?:changes|unchanged)$/);
+  }
+}
+
+test.each([
+  ["plain files", 1, {}],
+  ["an overlay", 2, overlay],
+])("all surfaces agree on %s after random edits, saves, opens, closes and changes of the cluster", async (_, seed, files) => {
+  const workspace = await start(files);
+  const { open, close, save, type, write, notify, editor, getProblems, getSquiggles } = workspace;
+  const models = names.map((name): FileModel => ({ name, file: `plain/${name}.yaml`, saved: { replicas: 3, tag: 1 }, liveReplicas: 5 }));
+  const pick = createPicker(Number(process.env.PROPERTY_SEED ?? 0) + seed);
+  const settle = (): Promise<unknown> =>
+    editor.until(
+      () => expectAgreement(workspace, models).then(() => "", String),
+      (disagreement) => disagreement === "",
+    );
+
+  for (let step = 0; step < 20; step++) {
+    const model = pick(models);
+    const { name, file, typed } = model;
+    const action = pick(typed === undefined ? ["open", "open", "scale"] : ["edit", "edit", "edit", "save", "close", "scale"]);
+    if (action === "scale") {
+      model.liveReplicas = pick([3, 4, 5]);
+      write(`live/${name}.json`, JSON.stringify(liveObject(name, model.liveReplicas)));
+      await notify(`live/${name}.json`);
+    } else if (typed === undefined) {
+      const before = (await getProblems()).flatMap((problem) => (problem.startsWith(file) ? problem.slice(file.length + 2) : []));
+      model.typed = model.saved;
+      await open(file);
+      await settle();
+      if (before.length > 0) expect((await getSquiggles(file)).map((squiggle) => squiggle.replace(/^\d+: /, ""))).toEqual(before);
+    } else if (action === "edit") {
+      const next = { replicas: pick([3, 4, 5]), tag: pick([1, 2]) };
+      const [from, to] = [printManifest(name, typed.replicas, typed.tag), printManifest(name, next.replicas, next.tag)];
+      model.typed = next;
+      if (from !== to) await type(file, from, to);
+    } else if (action === "save") {
+      model.saved = typed;
+      await save(file);
+    } else {
+      model.typed = undefined;
+      await close(file);
+    }
+    await settle();
+  }
+});
