@@ -53,8 +53,8 @@ function markOldErrors(plan: Plan, basePlan: Plan, editedIds: ReadonlySet<string
   const formerIds = new Set(listFindings([basePlan]).map(identifyAcrossRevisions));
   const isEdited = ({ object }: PlannedObject): boolean => editedIds?.has(getObjectId(object)) ?? true;
   const hasChange = editedIds === undefined || plan.objects.some((planned) => planned.action !== "unchanged" && isEdited(planned));
-  // kubectl goes on with the next object after a failure. Any other deployer may stop.
-  const isAppliedAsWhole = plan.unit.tool !== "kubectl";
+  // A plain apply goes on with the next object after a failure. A controller or a release may stop.
+  const isAppliedAsWhole = plan.unit.deployer !== undefined || plan.unit.source.kind === "chart";
   function mark<F extends PlanFinding>(finding: F, blocksChange: boolean): F {
     const isOld = finding.severity === "error" && mayBeOld(finding) && formerIds.has(identifyAcrossRevisions(finding));
     return isOld ? { ...finding, isPreexisting: true, ...(blocksChange && { blocksChange }) } : finding;
