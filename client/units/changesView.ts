@@ -32,7 +32,8 @@ export function registerChangesView(host: FeatureHost, model: TreeModel, getMana
     tree = nextTree;
     view.message = "";
     void vscode.commands.executeCommand("setContext", "fieldOwnership.hasChanges", tree !== null);
-    view.description = tree?.header ?? "";
+    // VS Code shows no description for the only view of a side bar.
+    view.message = tree?.header ?? "";
     view.badge = tree?.harmCount ? { value: tree.harmCount, tooltip: `Failures and data losses: ${tree.harmCount}` } : undefined;
     model.setChanges(tree);
   }

@@ -41,7 +41,7 @@ export const run: () => Promise<void> = suite({
     await eventually("the squiggle", () => assert.match(squiggles(document).join(), /^16: /));
     await shows(lens, "Data loss: claim wiki/wiki-data · Preview");
     assert.equal((await textsOf(lens)).length, 1);
-    await shows(".sidebar .pane-header", "since origin/main · no cluster");
+    await shows(".sidebar .message", "since origin/main · no cluster");
     await shows(treeRow, "Connect to Cluster");
     await pictures("changes");
     await click(treeRow, "wiki/wiki-dataPersistentVolumeClaim");
@@ -66,10 +66,10 @@ export const run: () => Promise<void> = suite({
   "one view has an object's managers, and the units of the open files folded below": async () => {
     await click(`${treeRow}:has-text("files/uploads") .monaco-tl-twistie.collapsible`, "");
     await shows(treeRow, "field");
-    assert.equal((await textsOf(".sidebar .pane-header")).length, 1);
+    await shows(".sidebar .title", "Field Ownership: Changes");
     await open("wiki/deployment.yaml");
     await click(treeRow, "Open files");
-    await shows(treeRow, "Deployment wiki");
+    await shows(treeRow, "2 unchanged");
     await pictures("changes-managers");
   },
 });
