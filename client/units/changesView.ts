@@ -30,7 +30,6 @@ export function registerChangesView(host: FeatureHost, model: TreeModel, getMana
     // VS Code drops clicks while it reloads a tree.
     if (!isCurrent() || JSON.stringify(nextTree) === JSON.stringify(tree)) return;
     tree = nextTree;
-    view.message = "";
     void vscode.commands.executeCommand("setContext", "fieldOwnership.hasChanges", tree !== null);
     // VS Code shows no description for the only view of a side bar.
     view.message = tree?.header ?? "";
