@@ -151,12 +151,10 @@ async function listInputFiles(
       }
     }
     if (files.length > 0)
-      return files.sort().map((file) => ({
-        name: file,
-        path: path.resolve(cwd, file),
-        isNamed: false,
-        isInNamedFolder: path.dirname(path.resolve(cwd, file)) === absolutePath,
-      }));
+      return files.sort().map((fileName) => {
+        const file = path.resolve(cwd, fileName);
+        return { name: fileName, path: file, isNamed: false, isInNamedFolder: path.dirname(file) === absolutePath };
+      });
     const hint = recursive ? "" : "; add -R to include subfolders";
     return [{ problem: describeUnreadable(name, `no ${manifestExtensions.join(", ")} file in this folder${hint}`) }];
   } catch (error) {

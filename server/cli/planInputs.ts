@@ -8,8 +8,11 @@ import { buildFails } from "../checks/rules/deployment/buildFails.ts";
 import { openOwnershipService } from "../commit/planner/factory.ts";
 import { isInShard } from "../commit/selection/shards.ts";
 import { createUnknownCluster } from "../commit/simulation/unknownCluster.ts";
+import { rememberDiskReads } from "../io/files/diskMemo.ts";
 import { getDisplayName } from "../io/files/findFiles.ts";
 import { listCrdsLazily } from "../io/files/index/customKinds.ts";
+import { allowsBlocking } from "../io/files/regularFile.ts";
+import { getSourceCacheFolder } from "../io/remoteSources/resolver.ts";
 import { getRepositoryRelativeName } from "../repository/deployers/applyUnit.ts";
 import { splitPreexisting } from "../unit/plan/preexisting.ts";
 import { countActions, listFindings, listSentObjects } from "../unit/plan/summary.ts";
@@ -47,6 +50,18 @@ export async function planInputs(
   options: CheckOptions,
   environment: CliEnvironment,
   request: PlanRequest = {},
+): Promise<PlanRun | undefined> {
+  // The memo is process-wide, so it needs a process that does nothing else. Downloads change the cache folder during the plan.
+  const cacheFolder = getSourceCacheFolder({ ...process.env, ...environment.variables });
+  const forgetDiskReads = allowsBlocking() ? rememberDiskReads(cacheFolder) : undefined;
+  return planAgainstLiveSource(options, environment, request).finally(forgetDiskReads);
+}
+
+/** Chooses what stands for the cluster: the base, saved objects, a saved cluster or the real one. */
+async function planAgainstLiveSource(
+  options: CheckOptions,
+  environment: CliEnvironment,
+  request: PlanRequest,
 ): Promise<PlanRun | undefined> {
   const { base } = options;
   if (base !== undefined)

@@ -104,6 +104,7 @@ export async function resolvesInside(file: string, folders: readonly string[]): 
 /** Whether a path equals `folder` or is inside it. */
 export function isWithin(file: string, folder: string): boolean {
   // Resolving both paths is slow, and thousands of files are compared with the same few roots.
+  if (file === folder) return true;
   if (file.startsWith(folder) && file[folder.length] === path.sep && folder !== "" && !file.includes("..")) return true;
   const relativePath = path.relative(folder, file);
   return relativePath !== ".." && !relativePath.startsWith(`..${path.sep}`) && !path.isAbsolute(relativePath);

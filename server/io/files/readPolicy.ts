@@ -48,21 +48,28 @@ export interface ReadRefusal {
   readonly effect: "fails" | "lacks" | undefined;
 }
 
+interface Confinement {
+  readonly root: string;
+  readonly isIgnored: IsIgnored;
+  /** The paths in the working tree that are not ignored and pass through no link. Both revisions ask about each of them several times. */
+  readonly plainPaths: Set<string>;
+}
+
 /** Also matches the spellings that Windows and case-insensitive disks resolve to `.git`. */
 const gitFolderPattern = /(?:^|[\\/])(?:\.git[. ]{0,99}|git~1)(?:$|[\\/:])/i;
 const maxDanglingLinks = 8;
-let confinements: readonly { readonly root: string; readonly isIgnored: IsIgnored }[] = [];
+let confinements: readonly Confinement[] = [];
 
 /** Confines all reads in a repository and its revisions, and returns the function that ends this. */
 export function confineReads(root: string, isIgnored: IsIgnored): () => void {
-  const confinement = { root, isIgnored };
+  const confinement = { root, isIgnored, plainPaths: new Set<string>() };
   confinements = [confinement, ...confinements];
   return () => {
     confinements = confinements.filter((other) => other !== confinement);
   };
 }
 
-function findConfinement(target: string): (typeof confinements)[number] | undefined {
+function findConfinement(target: string): Confinement | undefined {
   return confinements.find(({ root }) => isWithin(findWorkingTree(target), root));
 }
 
@@ -76,23 +83,41 @@ export async function omitIgnored(files: readonly string[], root: string, isIgno
 /** Returns the root of the confined repository or revision in which a path lies. */
 export function findConfinedRoot(target: string): string | undefined {
   const root = findConfinement(target)?.root;
-  return root && listFolderAndAncestors(target).find((folder) => findWorkingTree(folder) === root);
+  if (root === undefined) return undefined;
+  const mounted = findMountedPath(target);
+  const likelyRoot = typeof mounted === "object" ? mounted.mount.folder : root;
+  if (target.startsWith(likelyRoot + path.sep) && findWorkingTree(likelyRoot) === root) return likelyRoot;
+  return listFolderAndAncestors(target).find((folder) => findWorkingTree(folder) === root);
+}
+
+/** Returns the path on disk that a path stands for; undefined if a revision has something of its own there, or a link on the way. */
+function findUnchangedDiskPath(file: string): string | undefined {
+  const mounted = findMountedPath(file);
+  if (mounted === undefined) return file;
+  return typeof mounted === "object" && mounted.entry === undefined && mounted.realPath === file ? mounted.diskPath : undefined;
 }
 
 /** Says why a build may not read a path; undefined if it may. Rejects if the disk cannot tell where the path leads. */
 export async function findReadRefusal(file: string, scope: ReadScope): Promise<ReadRefusal | undefined> {
   const { root, gitSource } = scope;
+  const confinement = findConfinement(root);
+  const isInConfinedRoot = confinement?.root === findWorkingTree(root) && isWithin(file, root);
+  const diskPath = isInConfinedRoot ? findUnchangedDiskPath(file) : undefined;
+  if (diskPath !== undefined && confinement?.plainPaths.has(diskPath)) return undefined;
   const realRoot = await resolveRealPath(root).catch(() => root);
   const refuse = (cause: ReadRefusal["cause"]): Promise<ReadRefusal> => describeRefusal(cause, file, scope);
   // Such a path is not even resolved: for a network path, Windows would send the user's credentials.
   if (!isWithin(file, root) && !isWithin(file, realRoot)) return refuse("outside");
   const realPath = await resolveEvenIfMissing(file);
-  const [name, realName] = [path.relative(root, file), path.relative(realRoot, realPath)];
+  const name = path.relative(root, file);
+  const realName = realPath === file && realRoot === root ? name : path.relative(realRoot, realPath);
   if (gitFolderPattern.test(name) || gitFolderPattern.test(realName)) return refuse("git");
-  const isIgnored = findConfinement(root)?.isIgnored ?? gitSource?.isIgnored;
+  const isIgnored = confinement?.isIgnored ?? gitSource?.isIgnored;
   const isNameIgnored = (relative: string): Promise<boolean> => isIgnoredIn(root, relative, isIgnored);
   if (!isWithin(realPath, realRoot)) return refuse((await isNameIgnored(name)) ? "ignored" : "link");
-  if (!(await isNameIgnored(realName)) || !(await findStats(realPath))) return undefined;
+  const isRealNameIgnored = await isNameIgnored(realName);
+  if (!isRealNameIgnored && name === realName && diskPath !== undefined) confinement?.plainPaths.add(diskPath);
+  if (!isRealNameIgnored || !(await findStats(realPath))) return undefined;
 
   if (scope.isUserSupplied && name === realName) return undefined;
   const segments = realName.split(path.sep);

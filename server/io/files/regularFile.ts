@@ -7,6 +7,7 @@ import fs, { type Dirent, type Stats } from "node:fs";
 import { readdir, realpath } from "node:fs/promises";
 import path from "node:path";
 import { promisify } from "node:util";
+import { findDiskMemo, rememberContent } from "./diskMemo.ts";
 import { asyncFileSyscalls, type FileSyscalls, syncFileSyscalls } from "./fileCalls.ts";
 import { findMountedPath, type MountedPath, toMountPath } from "./mounts.ts";
 import { decodeText } from "./textEncoding.ts";
@@ -43,7 +44,9 @@ export function allowsBlocking(): boolean {
  */
 function statWithoutWaiting(file: string): Stats | undefined | "unknown" {
   if (responsiveFolders?.has(path.dirname(file)) !== true) return "unknown";
-  const stats = fs.lstatSync(file, { throwIfNoEntry: false });
+  const knownStats = findDiskMemo(file)?.stats;
+  const stats = knownStats?.has(file) ? knownStats.get(file) : fs.lstatSync(file, { throwIfNoEntry: false });
+  knownStats?.set(file, stats);
   return stats?.isSymbolicLink() ? "unknown" : stats;
 }
 
@@ -86,9 +89,14 @@ async function listMountedFolder(parentPath: string, { entry, diskPath, children
 }
 
 async function listDiskFolder(folder: string): Promise<readonly Dirent[]> {
-  if (responsiveFolders?.has(folder)) return fs.readdirSync(folder, { withFileTypes: true });
-  const entries = await withDiskTimeout(() => readdir(folder, { withFileTypes: true }));
+  const listings = findDiskMemo(folder)?.listings;
+  const entries =
+    listings?.get(folder) ??
+    (responsiveFolders?.has(folder)
+      ? fs.readdirSync(folder, { withFileTypes: true })
+      : await withDiskTimeout(() => readdir(folder, { withFileTypes: true })));
   responsiveFolders?.add(folder);
+  listings?.set(folder, entries);
   return entries;
 }
 
@@ -172,7 +180,10 @@ export async function readRegularFile(file: string, maxBytes: number, knownStats
     if (entry.content.length > maxBytes) throw createErrorWithCode("EFBIG");
     return entry.content;
   }
-  if (responsiveFolders !== undefined && stats.size <= maxSyncReadBytes) return openAndRead(syncFileSyscalls, diskPath, maxBytes);
+  const knownContent = findDiskMemo(diskPath)?.contents.get(diskPath);
+  if (knownContent !== undefined && knownContent.length <= maxBytes) return knownContent;
+  if (responsiveFolders !== undefined && stats.size <= maxSyncReadBytes)
+    return rememberContent(diskPath, await openAndRead(syncFileSyscalls, diskPath, maxBytes));
   return withDiskTimeout(() => openAndRead(asyncFileSyscalls, diskPath, maxBytes));
 }
 
