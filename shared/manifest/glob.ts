@@ -23,8 +23,11 @@ export function findGlobLimitError(glob: string): string | undefined {
 export function parseGlob(glob: string): Glob {
   if (findGlobLimitError(glob) !== undefined) return { test: () => false };
   const alternatives = expandBraces(glob).map((alternative) => alternative.replace(/(^|\/)\*\*$/, "$1**/*").split("/"));
+  const literalEndings = alternatives.map((globSegments) => globSegments.at(-1)?.split(/[*?]/).at(-1) ?? "");
   return {
     test(path) {
+      // A search tests every file of a repository, and most differ in their last characters.
+      if (!literalEndings.some((ending) => path.endsWith(ending))) return false;
       const pathSegments = path.split("/");
       return alternatives.some((globSegments) => matchesWildcards(globSegments, pathSegments, "**", matchesPathSegment));
     },
@@ -38,7 +41,9 @@ export function getGlobBaseFolder(glob: string): string {
 }
 
 function matchesPathSegment(pattern: string, name: string): boolean {
-  return matchesWildcards(pattern, name, "*", (patternChar, character) => patternChar === "?" || patternChar === character);
+  return (
+    pattern === name || matchesWildcards(pattern, name, "*", (patternChar, character) => patternChar === "?" || patternChar === character)
+  );
 }
 
 /** Wildcard matching that backtracks only to the most recent star, which is sufficient. */

@@ -7,7 +7,7 @@ import type { UndeployedFile } from "../../../shared/manifest/model.ts";
 import type { CustomKind } from "../../../shared/schema/fromCrd.ts";
 import { isSameJson } from "../caching/graph.ts";
 import { findGlobProblem, getDisplayName, isWithin, listFolderAndAncestors, matchesAnyGlob } from "./findFiles.ts";
-import { type AppliedFolder, findAppliedFolders, findChartDeclarations } from "./index/appliedFolders.ts";
+import { type AppliedFolder, createAppliedFolderFinder, findChartDeclarations } from "./index/appliedFolders.ts";
 import { type CrdWithFile, createWorkspaceCrdIndex, findKindInCrds } from "./index/customKinds.ts";
 import type { ApplyDeclaration, ApplyDeclarationReader } from "./index/declarations.ts";
 import { createKustomizationIndex, kustomizationNames } from "./index/kustomization.ts";
@@ -155,10 +155,12 @@ export function createWorkspaceFiles(initialOptions: WorkspaceFilesOptions): Wor
     return realRoots && [...options.roots, ...(await Promise.all(realRoots))];
   };
   /** A component may serve hundreds of units, and each of them asks about its files. */
-  const createCaches = () => ({ appliedFolders: new Map<string, readonly AppliedFolder[]>(), roles: new Map<string, FileRole>() });
+  const createCaches = (findAppliedFolders = createAppliedFolderFinder(index)) => ({
+    findAppliedFolders,
+    roles: new Map<string, FileRole>(),
+  });
   let caches = createCaches();
-  const findAppliedFoldersOf = (file: string): readonly AppliedFolder[] =>
-    getOrCompute(caches.appliedFolders, file, () => findAppliedFolders(file, index));
+  const findAppliedFoldersOf = (file: string): readonly AppliedFolder[] => caches.findAppliedFolders(file);
   const listDeclarations = (file: string): readonly ApplyDeclaration[] =>
     findAppliedFoldersOf(file).flatMap(({ declaration }) => declaration ?? []);
   const listNewNamespaceNames = (file: string): readonly string[] => [
@@ -221,12 +223,12 @@ export function createWorkspaceFiles(initialOptions: WorkspaceFilesOptions): Wor
       const hasSavedChanged = await savedObjects.refresh({ globs: listLiveGlobs(), roots: options.roots, allowedRoots });
       const collectFolders = (): ReadonlySet<string> => new Set([...files].map((file) => path.dirname(file)));
       const hasDeployers = index.listUnrenderedDeclarations().length > 0;
-      await kustomizationGaps.rescan(
+      const hasReadKustomizations = await kustomizationGaps.rescan(
         () => kustomizations.refresh(collectFolders(), getRepositoryRoots(), allowedRoots, hasDeployers),
         () => !isDiskUnchanged(),
       );
       areKustomizationsCurrent = true;
-      caches = createCaches();
+      if (hasReadKustomizations) caches = createCaches();
       // Also load the configuration for the files of the deployer objects that apply these files, transitively.
       for (const file of index.listFilesNeedingRendering()) files.add(file);
       for (const file of hasDeployers ? files : [])
@@ -234,7 +236,7 @@ export function createWorkspaceFiles(initialOptions: WorkspaceFilesOptions): Wor
       const folders = collectFolders();
       await chartFiles.refresh([...folders].flatMap(listPossibleChartFiles), allowedRoots);
       await projectConfigs.refresh(folders, allowedRoots);
-      [loadedFolders, caches] = [folders, createCaches()];
+      [loadedFolders, caches] = [folders, createCaches(caches.findAppliedFolders)];
       return hasSavedChanged;
     },
     hasSavedLiveObjects: () => !savedObjects.isEmpty(),

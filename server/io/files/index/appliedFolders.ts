@@ -1,5 +1,6 @@
 /** Finds the folders through which a file is applied: a folder with a kustomization, or a folder or chart that a deployer applies. */
 import path from "node:path";
+import { getOrCompute } from "../../../../shared/fieldpath/collections.ts";
 import { listFolderAndAncestors } from "../findFiles.ts";
 import type { ApplyDeclaration, DeclaredSource } from "./declarations.ts";
 import type { GitOpsObject } from "./gitOps.ts";
@@ -15,42 +16,44 @@ export interface AppliedFolder {
 }
 
 /**
- * Lists the folders through which a file is applied: first those that a deployer applies, then the outermost kustomizations that include
- * the file and that no deployer applies.
+ * Creates a function that lists the folders through which a file is applied: first those that a deployer applies, then the outermost
+ * kustomizations that include the file and that no deployer applies. Answers are cached, so create a new one when the index changes.
  */
-export function findAppliedFolders(file: string, index: Index): readonly AppliedFolder[] {
+export function createAppliedFolderFinder(index: Index): (file: string) => readonly AppliedFolder[] {
   const { listIncludingFolders, isOutermost, existsIn } = index;
   const findFoldersByReadMode = (targets: readonly string[], ...readModes: readonly DeclaredSource["readMode"][]) =>
     targets.flatMap((target) => findReaders(target, readModes, index));
-  const findRecursivelyAppliedParents = (target: string): readonly AppliedFolder[] => {
-    const ancestorFolders = listFolderAndAncestors(path.dirname(target));
-    if (ancestorFolders.every((folder) => index.findNaming(folder).length === 0)) return [];
+  const findRecursiveDeployments = cacheByPath((parent) => {
+    const ancestorFolders = listFolderAndAncestors(parent);
     const kustomizationIndex = ancestorFolders.findIndex(existsIn);
     return findFoldersByReadMode(kustomizationIndex < 0 ? ancestorFolders : ancestorFolders.slice(0, kustomizationIndex), "nested");
-  };
-  const findDeploymentsOfFolder = (folder: string): readonly AppliedFolder[] => [
+  });
+  const findDeploymentsOfFolder = cacheByPath((folder) => [
     ...findFoldersByReadMode([folder], "directory", "tree", "nested", "opaque"),
-    ...findRecursivelyAppliedParents(folder),
-  ];
-  const enclosingFolders = listFolderAndAncestors(path.dirname(file));
-  const ownPlainFolder = enclosingFolders.slice(0, 1).filter((folder) => !existsIn(folder));
-  const plainFolderDeployments = [
-    ...findFoldersByReadMode(ownPlainFolder, "directory", "opaque"),
-    ...findFoldersByReadMode(enclosingFolders, "tree"),
-  ];
-  const includingFolders = listIncludingFolders(file).map((folder) => ({ folder, deployed: findDeploymentsOfFolder(folder) }));
-  const deployedFolders = [
-    ...(/\.ya?ml$/.test(file) ? findRecursivelyAppliedParents(file) : []),
-    ...includingFolders.flatMap((includingFolder) => includingFolder.deployed),
-    ...(/\.(?:ya?ml|json)$/.test(file) ? plainFolderDeployments : []),
-  ];
-  const undeployedFolders = includingFolders.filter(
-    (includingFolder) => isOutermost(includingFolder.folder) && includingFolder.deployed.length === 0,
-  );
-  return [
-    ...new Map(deployedFolders.map((deployedFolder) => [deployedFolder.declaration, deployedFolder])).values(),
-    ...undeployedFolders.map(({ folder }) => ({ folder })),
-  ];
+    ...findRecursiveDeployments(path.dirname(folder)),
+  ]);
+  const findPlainDeployments = cacheByPath((folder) => [
+    ...findFoldersByReadMode(existsIn(folder) ? [] : [folder], "directory", "opaque"),
+    ...findFoldersByReadMode(listFolderAndAncestors(folder), "tree"),
+  ]);
+  return cacheByPath((file) => {
+    const includingFolders = listIncludingFolders(file);
+    const deployedFolders = [
+      ...(/\.ya?ml$/.test(file) ? findRecursiveDeployments(path.dirname(file)) : []),
+      ...includingFolders.flatMap(findDeploymentsOfFolder),
+      ...(/\.(?:ya?ml|json)$/.test(file) ? findPlainDeployments(path.dirname(file)) : []),
+    ];
+    const undeployedFolders = includingFolders.filter((folder) => isOutermost(folder) && findDeploymentsOfFolder(folder).length === 0);
+    return [
+      ...new Map(deployedFolders.map((deployedFolder) => [deployedFolder.declaration, deployedFolder])).values(),
+      ...undeployedFolders.map((folder) => ({ folder })),
+    ];
+  });
+}
+
+function cacheByPath(find: (target: string) => readonly AppliedFolder[]): (target: string) => readonly AppliedFolder[] {
+  const foldersByPath = new Map<string, readonly AppliedFolder[]>();
+  return (target) => getOrCompute(foldersByPath, target, () => find(target));
 }
 
 /** Finds the deployments that read a folder or an input in one of these modes. */
@@ -71,5 +74,6 @@ export function findChartDeclarations(file: string, index: Index): readonly Appl
   const isOptionalValuesFile =
     /^values.+\.ya?ml$/.test(path.basename(file)) || (declarationsUsingValues.length > 0 && path.basename(file) !== "values.yaml");
   if (isOptionalValuesFile || index.findDeclaredIn(file).length > 0) return declarationsUsingValues;
-  return [...new Set([...declarationsUsingValues, ...listFolderAndAncestors(path.dirname(file)).flatMap(findChartsReferencing)])];
+  const namedFolders = listFolderAndAncestors(path.dirname(file)).filter((folder) => index.findNaming(folder).length > 0);
+  return [...new Set([...declarationsUsingValues, ...namedFolders.flatMap(findChartsReferencing)])];
 }

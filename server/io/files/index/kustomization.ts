@@ -7,6 +7,7 @@ import path from "node:path";
 import { collectReachable, getOrCompute, groupBy } from "../../../../shared/fieldpath/collections.ts";
 import { isBlank, isMap, listAt, stringAt, type Value, valueAt } from "../../../../shared/fieldpath/value.ts";
 import { readDocumentsAsKubectl } from "../../../../shared/manifest/kubectlValues.ts";
+import { LRUCache } from "../../caching/lruCache.ts";
 import { findMatchingFiles, isWithin, listFolderAndAncestors } from "../findFiles.ts";
 import { createParsedFileCache, type GetUnsavedText } from "../parsedFiles.ts";
 import { limitExceededCode, type UnreadableFileHandler } from "../regularFile.ts";
@@ -17,14 +18,14 @@ export const kustomizationNames: readonly string[] = ["kustomization.yaml", "kus
 export interface KustomizationIndex {
   /**
    * Reads the kustomizations in these folders and their ancestors. If one is found, or `searchesAllRoots` is set, also reads all
-   * kustomizations below the repository roots.
+   * kustomizations below the repository roots. Resolves to false if nothing had to be read.
    */
   refresh(
     folders: Iterable<string>,
     repositoryRoots: readonly string[],
     allowedRoots: readonly string[] | undefined,
     searchesAllRoots: boolean,
-  ): Promise<unknown>;
+  ): Promise<boolean>;
   /** Whether kustomizations reference the file only as a patch or another input, never as a resource. */
   isFragment(file: string): boolean;
   /** Returns the kustomization that modifies or consumes the file, or else the one that lists it unmodified. */
@@ -94,7 +95,7 @@ export function createKustomizationIndex(
 
   return {
     async refresh(folders, repositoryRoots, allowedRoots, searchesAllRoots) {
-      if (isDiskUnchanged() && allKustomizationFiles.length > 0) return;
+      if (isDiskUnchanged() && allKustomizationFiles.length > 0) return false;
       const ancestorFolders = new Set([...folders].flatMap((folder) => listFolderAndAncestors(folder).slice(0, maxAncestorFolders)));
       const nearbyCandidates = [...ancestorFolders].flatMap((folder) => kustomizationNames.map((name) => path.join(folder, name)));
       if (!searchesAllRoots && allKustomizationFiles.length === 0) await kustomizations.refresh(nearbyCandidates, allowedRoots);
@@ -118,6 +119,7 @@ export function createKustomizationIndex(
       patchFolders = new Set(usages.filter(isOwnPatchFile).map((usage) => path.dirname(usage.path)));
       cycleFlagsByFolder.clear();
       innerOverlaysByFolder.clear();
+      return true;
     },
     findUsage(file) {
       // Follow the file, then the folders of the kustomizations that list it, since overlays reference folders.
@@ -185,8 +187,11 @@ const nonResourcePathFields: readonly string[] = [
   "validators",
 ];
 
+/** The working tree and its base have mostly the same kustomizations, and the folders of one repository often do too. */
+const documentsByText = new LRUCache<string, readonly Value[]>({ maxSize: maxBytes, sizeCalculation: (_, text) => text.length || 1 });
+
 function parseKustomization(text: string, file: string): ParsedKustomization | undefined {
-  const [kustomization] = readDocumentsAsKubectl(text).documents;
+  const [kustomization] = getOrCompute(documentsByText, text, () => readDocumentsAsKubectl(text).documents);
   if (!isMap(kustomization)) return undefined;
   const isSet = (value: Value): boolean => (isMap(value) ? value.size > 0 : !isBlank(value));
   const modifiesResources = [...kustomization].some(([name, value]) => !nonModifyingFields.has(name) && isSet(value));

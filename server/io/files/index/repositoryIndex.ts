@@ -203,6 +203,7 @@ export function createRepositoryIndex({
       ),
     findDeclaredIn: (file) => (kustomizations.isFragment(file) ? [] : (declarationsByFile.get(file) ?? [])),
     findNaming(target) {
+      if (!declarationsByPath.has(target)) return renderedDeclarationsByPath.get(target) ?? [];
       const writtenMatches = (declarationsByPath.get(target) ?? []).filter(
         (declaration) => !replacedDeclarations.has(declaration) && !kustomizations.isFragment(declaration.file) && !needsBuild(declaration),
       );
