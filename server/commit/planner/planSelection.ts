@@ -2,6 +2,7 @@
 
 import { dirname } from "node:path";
 import { printJson } from "../../../shared/fieldpath/json.ts";
+import { printPath } from "../../../shared/fieldpath/printPath.ts";
 import { couldBeManifest } from "../../../shared/manifest/couldBeManifest.ts";
 import { isLockedByGitCrypt } from "../../../shared/manifest/gitCrypt.ts";
 import { parseDocument } from "../../../shared/manifest/parseDocument.ts";
@@ -21,7 +22,7 @@ import type { LastReleaseReader, ReleasePrefetcher } from "../../unit/liveState/
 import { planRenderProblems } from "../../unit/plan/planBuild.ts";
 import { createSourceTexts } from "../../unit/plan/sourceTexts.ts";
 import { listFindings } from "../../unit/plan/summary.ts";
-import type { InputFileText, Plan, PlanOptions, PredictedUnit, RuleSettings } from "../../unit/types/plan.ts";
+import type { InputFileText, Plan, PlanFinding, PlanOptions, PredictedUnit, RuleSettings } from "../../unit/types/plan.ts";
 import type { PlanningSession } from "../../unit/types/session.ts";
 import { listPrerequisites, type Prerequisite } from "../ordering/prerequisites.ts";
 import type { UnitSelection } from "../selection/selectUnits.ts";
@@ -109,7 +110,9 @@ async function renderAndPlan(planner: Planner, selection: UnitSelection, options
     const { onDryRun, ...optionsWithoutDryRun } = options;
     const untracedPlan = await planRenderedUnit(renderedUnit, optionsWithoutDryRun);
     // Tracing each field to its source takes extra kustomize or Helm runs, so do it only if there are findings to locate.
-    if (!untracedPlan.links?.isOpen && listFindings([untracedPlan]).every(({ file }) => unchangedPaths.has(file)))
+    const isAtKind = createKindFindingTest(renderedUnit, options);
+    const isLocated = (finding: PlanFinding): boolean => unchangedPaths.has(finding.file) || isAtKind(finding);
+    if (!untracedPlan.links?.isOpen && listFindings([untracedPlan]).every(isLocated))
       return onDryRun ? planRenderedUnit(renderedUnit, options) : untracedPlan;
     const tracedUnit = await render("fields");
     return planRenderedUnit(tracedUnit.rendering.refusal === undefined ? tracedUnit : renderedUnit, options);
@@ -130,6 +133,21 @@ async function renderAndPlan(planner: Planner, selection: UnitSelection, options
     prerequisites: plan.unit.deployer === undefined ? [] : listPrerequisites(plan, renderedUnit),
     childUnits: await planner.catalog.findChildUnits(selectsAllObjects ? renderedUnit : unitWithSelectedObjects),
   };
+}
+
+/**
+ * Creates the test of whether a finding about a whole object is already at that object's `kind`, where tracing would put it too. On a
+ * cluster without their CRDs, most units have no other finding. Fixes and states need the other fields as well.
+ */
+function createKindFindingTest({ rendering }: RenderedUnit, { fixes, states }: PlanOptions): (finding: PlanFinding) => boolean {
+  if (fixes || states) return () => false;
+  const kindPositions = new Set(
+    rendering.objects.flatMap(({ sources }) => {
+      const source = sources.get("/kind");
+      return source?.key === undefined || source.isDeclaration ? [] : `${source.key.start} ${source.file}`;
+    }),
+  );
+  return ({ file, range, path }) => kindPositions.has(`${range.start} ${file}`) && printPath(path) === ".kind";
 }
 
 function isManifestAppliedAsWritten({ catalog, files }: Planner, { path = "", text }: InputFileText): boolean {

@@ -17,7 +17,7 @@ import type { ApplyUnit } from "../deployers/applyUnit.ts";
 import { isOwnedBy } from "../deployers/deployer.ts";
 import { applicationResource, deploysFromRepository, unitDiscoveries } from "../deployers/registry.ts";
 import { getToolProfile } from "../deployers/tools.ts";
-import type { RenderProblem } from "../render/model.ts";
+import type { Rendering, RenderProblem } from "../render/model.ts";
 import type { RenderContext } from "../render/renderer.ts";
 import { listRenderedDeployerObjects } from "./builtObjects.ts";
 import { fillTemplate, isInstanceOf, isTemplate } from "./liveInstances.ts";
@@ -56,13 +56,17 @@ export function createIndirectUnitDiscovery(
   const findWrittenDeclaration = ({ declaration }: ApplyUnit): ApplyDeclaration | undefined =>
     declaration && finder.findIndexedDeclaration(declaration);
 
-  async function findChildUnits({ unit, rendering }: RenderedUnit): Promise<readonly ApplyUnit[]> {
+  async function readDeclarations(rendering: Rendering): Promise<readonly ApplyDeclaration[]> {
     const declarations = await Promise.all(
       listRenderedDeployerObjects(rendering).map((builtObject) =>
         index.readDeclarations({ ...builtObject, value: builtObject.object.value }, builtObject.file),
       ),
     );
-    return declarations.flat().flatMap((declaration) => finder.resolveChildUnit(declaration, unit) ?? []);
+    return declarations.flat();
+  }
+
+  async function findChildUnits({ unit, rendering }: RenderedUnit): Promise<readonly ApplyUnit[]> {
+    return (await readDeclarations(rendering)).flatMap((declaration) => finder.resolveChildUnit(declaration, unit) ?? []);
   }
 
   function differsFromIndex(child: ApplyUnit): boolean {
@@ -107,14 +111,15 @@ export function createIndirectUnitDiscovery(
   async function discoverUnitsByRendering(context: RenderContext): Promise<void> {
     const [searches, texts, seenUnitIds] = [index.getScanCount(), new Map<string, string>(), new Set<string>()];
     const missingSourceByUnit = new Map<string, RenderProblem>();
-    async function renderAndRecordTexts(unit: ApplyUnit): Promise<RenderedUnit> {
-      const renderedUnit = await render(unit, { ...context, trace: unit.isBootstrap ? "fields" : "objects" });
+    async function renderAndRecordTexts(unit: ApplyUnit, trace?: "objects"): Promise<RenderedUnit> {
+      const renderedUnit = await render(unit, { ...context, trace: trace ?? (unit.isBootstrap ? "fields" : "objects") });
       for (const [file, text] of renderedUnit.rendering.files) texts.set(file, text);
       return renderedUnit;
     }
+    const selfApplyingSearch = { render: renderAndRecordTexts, readDeclarations, findChildUnits };
     async function findIndirectChildren(parent: ApplyUnit): Promise<readonly ApplyUnit[]> {
       const hasNoDeployer = parent.declaration === undefined && parent.source.kind !== "chart";
-      const { unit, missing } = hasNoDeployer ? await findSelfApplyingUnit(parent, renderAndRecordTexts, findChildUnits) : {};
+      const { unit, missing } = hasNoDeployer ? await findSelfApplyingUnit(parent, selfApplyingSearch) : {};
       if (unit !== undefined) return [unit];
       if (missing !== undefined) missingSourceByUnit.set(parent.id, missing);
       return (await findChildUnits(await renderAndRecordTexts(parent))).filter(differsFromIndex);

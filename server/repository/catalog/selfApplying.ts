@@ -4,8 +4,9 @@
  */
 
 import path from "node:path";
+import type { ApplyDeclaration } from "../../io/files/index/declarations.ts";
 import type { ApplyUnit, ReleaseRequest } from "../deployers/applyUnit.ts";
-import type { RenderProblem } from "../render/model.ts";
+import type { Rendering, RenderProblem } from "../render/model.ts";
 import type { UnitCatalog } from "./model.ts";
 import type { RenderedUnit } from "./renderings.ts";
 import { toChartSource } from "./units.ts";
@@ -16,28 +17,34 @@ interface SelfApplyingResult {
   readonly missing?: RenderProblem | undefined;
 }
 
+export interface SelfApplyingSearch extends Pick<UnitCatalog, "findChildUnits"> {
+  render(unit: ApplyUnit, trace?: "objects"): Promise<RenderedUnit>;
+  /** Lists what the deployer objects of a rendering declare. Unlike the IDs of their units, that does not depend on traced fields. */
+  readDeclarations(rendering: Rendering): Promise<readonly ApplyDeclaration[]>;
+}
+
 /**
  * Looks among a unit's own objects for the deployer that applies it. `undeployedUnit` is a kustomization that kubectl would apply, or a
  * chart without a known release.
  */
 export async function findSelfApplyingUnit(
   undeployedUnit: ApplyUnit,
-  render: (unit: ApplyUnit) => Promise<RenderedUnit>,
-  findChildUnits: UnitCatalog["findChildUnits"],
+  { render, readDeclarations, findChildUnits }: SelfApplyingSearch,
 ): Promise<SelfApplyingResult> {
   const { source, declaredAt } = undeployedUnit;
   const folder = path.dirname(declaredAt.file);
+  const appliesFolder = (declaration: ApplyDeclaration | undefined): boolean =>
+    declaration?.sources.some((declaredSource) => declaredSource.folder === folder) === true;
   async function simulateManualInstall(idPrefix: string, unitSource: ApplyUnit["source"]): Promise<SelfApplyingResult> {
-    const renderedUnit = await render({
-      ...undeployedUnit,
-      id: `${idPrefix}:${undeployedUnit.name}`,
-      source: unitSource,
-      isBootstrap: true,
-    });
-    const { refusal, leftOut = [] } = renderedUnit.rendering;
-    const children = await findChildUnits(renderedUnit);
-    const unit = children.find(({ declaration }) => declaration?.sources.some((declaredSource) => declaredSource.folder === folder));
-    return { unit, missing: [refusal, ...leftOut].find((problem) => problem?.code === "remote") };
+    const installedUnit: ApplyUnit = { ...undeployedUnit, id: `${idPrefix}:${undeployedUnit.name}`, source: unitSource, isBootstrap: true };
+    if (unitSource.kind === "chart") {
+      // Tracing takes up to a dozen runs of Helm, and most charts do not apply themselves.
+      const { rendering } = await render(installedUnit, "objects");
+      if (!(await readDeclarations(rendering)).some(appliesFolder)) return { missing: findMissingSource(rendering) };
+    }
+    const renderedUnit = await render(installedUnit);
+    const unit = (await findChildUnits(renderedUnit)).find(({ declaration }) => appliesFolder(declaration));
+    return { unit, missing: findMissingSource(renderedUnit.rendering) };
   }
   if (source.kind === "kustomization") return simulateManualInstall("bootstrap", source);
   const defaultRelease: ReleaseRequest = { chart: folder, name: path.basename(folder), namespace: undefined, values: [], flags: [] };
@@ -45,4 +52,8 @@ export async function findSelfApplyingUnit(
   // Render again with the release that the deployer names, since its namespace and values files may change the deployer object itself.
   const release = resultWithDefaults.unit && (await render(resultWithDefaults.unit)).release;
   return release === undefined ? resultWithDefaults : simulateManualInstall("bootstrap", toChartSource(release));
+}
+
+function findMissingSource({ refusal, leftOut = [] }: Rendering): RenderProblem | undefined {
+  return [refusal, ...leftOut].find((problem) => problem?.code === "remote");
 }

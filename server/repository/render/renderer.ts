@@ -18,7 +18,7 @@ export interface RenderContext {
   readonly open?: ReadonlyMap<string, string>;
   /**
    * How much to trace to the sources; by default all of it. `fields` may leave the schemas of CRDs to `locateInSchema`. `objects` locates
-   * only where each object begins (the source of pointer ""), which needs just one run of the tool.
+   * where each object begins (the source of pointer "") and at most its `kind`, which needs just one run of the tool.
    */
   readonly trace?: "objects" | "fields";
   /** Set if a deployer gets the files from Git, which limits what may be read. */

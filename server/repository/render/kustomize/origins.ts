@@ -10,6 +10,7 @@ import { isCollection, isList, stringAt, type Value, valueAt } from "../../../..
 import { getFields, type LocatedValue, listItems, locateValue } from "../locatedValues.ts";
 import type { FieldSource, RenderedObject } from "../model.ts";
 import { type KustomizeLayer, listDocuments, listEntries, type ReferencedFile } from "./layerModel.ts";
+import { toValueSource } from "./sources.ts";
 
 /**
  * Locates objects by kustomize's origin annotations. `annotatedObjects` are the same objects built with those annotations; empty if that
@@ -33,8 +34,8 @@ export function locateByOriginAnnotation(
 }
 
 /**
- * Finds where each object begins by matching its kind and name, without another run of kustomize. Undefined if a match is missing or
- * ambiguous.
+ * Finds where each object begins and where its `kind` is written, by matching its kind and name, without another run of kustomize.
+ * Undefined if a match is missing or ambiguous.
  */
 export function locateObjectsByKindAndName(
   objects: readonly Value[],
@@ -48,7 +49,10 @@ export function locateObjectsByKindAndName(
     if (bestMatch === undefined || secondBestMatch?.name.length === bestMatch.name.length || usedDeclarations.has(bestMatch))
       return undefined;
     usedDeclarations.add(bestMatch);
-    matchedObjects.push({ value, sources: new Map([["", { ...locateValue(bestMatch.locatedValue), isText: false, around: undefined }]]) });
+    const sources = new Map<string, FieldSource>([["", { ...locateValue(bestMatch.locatedValue), isText: false, around: undefined }]]);
+    const kindField = getFields(bestMatch.locatedValue).get("kind");
+    if (kindField !== undefined) sources.set("/kind", toValueSource(kindField, kindField.value));
+    matchedObjects.push({ value, sources });
   }
   return matchedObjects;
 }
