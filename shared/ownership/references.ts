@@ -131,13 +131,17 @@ export interface SelectedField {
 
 /** Lists the fields at a path such as "spec/ports/*". */
 export function selectFields(root: Value, path: string, rootPointer = ""): readonly SelectedField[] {
-  let fields: readonly SelectedField[] = [{ value: root, pointer: rootPointer }];
-  for (const step of path.split("/"))
-    fields = fields.flatMap(({ value, pointer }) => {
-      if (step === "*") return isList(value) ? value.map((item, index) => ({ value: item, pointer: `${pointer}/${index}` })) : [];
+  const steps = path.split("/");
+  const fields: SelectedField[] = [];
+  function visit(value: Value, pointer: string, depth: number): void {
+    const step = steps[depth];
+    if (step === undefined) fields.push({ value, pointer });
+    else if (step !== "*") {
       const child = valueAt(value, step) ?? null;
-      return child === null ? [] : { value: child, pointer: `${pointer}/${step}` };
-    });
+      if (child !== null) visit(child, `${pointer}/${step}`, depth + 1);
+    } else if (isList(value)) for (const [index, item] of value.entries()) visit(item, `${pointer}/${index}`, depth + 1);
+  }
+  visit(root, rootPointer, 0);
   return fields;
 }
 

@@ -285,9 +285,10 @@ export function createFileAnalyzer(sources: SnapshotDependencies, isPartial: (fi
       do {
         if (file.parts.some((part) => part.text.length > deferredParseMinLength && part.summary === undefined))
           await waitForDebounce(file, sources.debounceMs);
-        // Compute findings while each document is still parsed, then redo those that depend on cross-document results.
+        // The editor computes findings while each document is still parsed, then redoes those that depend on cross-document results. A
+        // batch run has parsed its documents already, to read their live objects.
       } while (
-        !(await runInTimeSlices(file, analyzeInSteps(file))) ||
+        !(sources.isBatch || (await runInTimeSlices(file, analyzeInSteps(file)))) ||
         !(await publishCrossDocumentResults(file)) ||
         !(await runInTimeSlices(file, analyzeInSteps(file))) ||
         (needsMergeBase(deriveFile(file).allAnalyses.get()) && (await sources.history.readCommits(file)))

@@ -65,6 +65,8 @@ const maxParsedDocuments = 32;
  * length, within these bounds.
  */
 const [maxDocumentCacheWeight, minBatchCacheWeight] = [16 * 1024, 512];
+/** The number of small documents that stay parsed in a batch run. */
+export const maxBatchDocuments: number = (maxParsedDocuments * maxDocumentCacheWeight) / minBatchCacheWeight;
 /** Documents longer than this are parsed only when typing pauses. */
 export const deferredParseMinLength: number = 1024 * 1024;
 

@@ -1,4 +1,4 @@
-import { getOrCompute } from "../../../shared/fieldpath/collections.ts";
+import { getOrCompute, memoize } from "../../../shared/fieldpath/collections.ts";
 import { stringAt } from "../../../shared/fieldpath/value.ts";
 import { findTemplateKeys, getPodField } from "../../../shared/ownership/admission/model.ts";
 import { findWorkloadWithNewPods } from "../../../shared/ownership/admission/newPods.ts";
@@ -11,6 +11,10 @@ import { findPodNamespace } from "../analysis/podPolicies.ts";
 import type { SnapshotDependencies } from "../analysis/snapshots.ts";
 import { resourcePolicyKinds } from "../liveState/resourcePolicies.ts";
 import type { OpenFile } from "../openFiles/openFile.ts";
+import { getTargetId } from "../openFiles/targets.ts";
+
+/** The namespaces whose policies a session has requested, each with its cluster. */
+const getRequestedNamespaceIds = memoize((_: SnapshotDependencies) => new Set<string>());
 
 /** Reads the policies of the namespaces in which the file starts new pods, or takes more of a quota. */
 export async function fetchPodPolicies(
@@ -21,11 +25,16 @@ export async function fetchPodPolicies(
 ): Promise<void> {
   const { documentCache, live, namespaces, resourcePolicies, crds } = sources;
   const names = new Set<string>();
+  const requestedIds = getRequestedNamespaceIds(sources);
+  const toNamespaceId = (name: string): string => `${getTargetId(file.target)}\n${name}`;
   let [isBase, needsServerVersion] = [false, false];
   for (const document of file.parts)
     for (const [index, summary] of documentCache.summary(document).objects.entries()) {
       const name = findPodNamespace(sources, file, summary);
-      if (name === undefined || (names.has(name) && !mayDependOnServerVersion(document.text))) continue;
+      if (name === undefined) continue;
+      // A batch run reads a namespace's policies once. To ask whether a further file needs them would analyze it before they arrive.
+      if (sources.isBatch && requestedIds.has(toNamespaceId(name))) names.add(name);
+      if (names.has(name) && !mayDependOnServerVersion(document.text)) continue;
       // Helm's hooks are not looked up. Any other workload shows by its answer whether the cluster may be asked.
       const answer = live.stored(file.target, summary.key);
       if (!("source" in answer || ("state" in answer && summary.hook !== undefined))) continue;
@@ -36,6 +45,7 @@ export async function fetchPodPolicies(
       const root = { path: [], value: workload, type: snapshot.kind.type };
       needsServerVersion ||= dependsOnServerVersion(getPodField(root, ...(findTemplateKeys(summary.key) ?? [])));
       names.add(name);
+      requestedIds.add(toNamespaceId(name));
       isBase ||= isSimulated(snapshot.live);
     }
   await Promise.all([

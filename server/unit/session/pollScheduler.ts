@@ -14,7 +14,7 @@ import { listSecondOwnerReads } from "../analysis/secondOwners.ts";
 import { listClassesOfGrowingClaims } from "../analysis/storageClasses.ts";
 import type { AnalyzedFiles } from "../builds/buildAnalysis.ts";
 import { fetchReleaseRevisions, listReleaseReads } from "../builds/preflight.ts";
-import { isComparedWithLive } from "../openFiles/documentCache.ts";
+import { isComparedWithLive, maxBatchDocuments } from "../openFiles/documentCache.ts";
 import type { ObjectSummary, OpenFile, YamlDocument } from "../openFiles/openFile.ts";
 import { listDeployerObjects } from "../openFiles/openFiles.ts";
 import { type ClusterObjectKey, getTargetId } from "../openFiles/targets.ts";
@@ -55,6 +55,7 @@ export function createPollScheduler(
   /** The most recently started read of each file. */
   const lastReadByFile = new WeakMap<OpenFile, Promise<void>>();
   let visibleUris: ReadonlySet<string> | undefined;
+  let isLargeBatch: boolean | undefined;
 
   const isVisibleInEditor = ({ uri }: OpenFile): boolean => visibleUris?.has(uri) ?? true;
   const isVisible = (file: OpenFile): boolean =>
@@ -80,6 +81,16 @@ export function createPollScheduler(
     return [...new Map(eagerObjects.map((object) => [object.id, object])).values()];
   }
 
+  /**
+   * A large batch run has dropped a file's parse by the time that all files have their live objects. A file that needs no read is
+   * therefore analyzed right after its first parse.
+   */
+  function analyzeWhileParsed(file: OpenFile, ageMs: number): void {
+    isLargeBatch ??= openFiles.listAll().length > maxBatchDocuments / 2;
+    if (!isLargeBatch || file.parts.some(({ summary }) => summary !== undefined)) return;
+    if (!listEagerlyReadObjects(file).some(({ key }) => live.needsRead(file.target, key, ageMs))) analysis.getFileAnalysis(file);
+  }
+
   async function readLiveObjects(file: OpenFile, ageMs: number, isWanted = (_: LiveLookupResult): boolean => true): Promise<void> {
     await waitUntilReady();
     if (!isBatch && isVisible(file)) await analysis.bringUpToDate(file);
@@ -89,6 +100,7 @@ export function createPollScheduler(
       await Promise.all(keys.map((key) => live.getPendingRead(file.target, key)));
     };
     if (isVisible(file)) {
+      if (isBatch) analyzeWhileParsed(file, ageMs);
       await fetchDueObjects([...listEagerlyReadObjects(file), ...listDeployerObjects(file)].map(({ key }) => key));
       await sources.placements.matchContext(file);
       await namespaces.fetch(listEagerReadKeys(file), ageMs);

@@ -1,0 +1,107 @@
+/** Counts of the work that a run must not repeat or do in vain. The benchmark has the times. */
+import { readFileSync } from "node:fs";
+import path from "node:path";
+import { afterEach, expect, test, vi } from "vitest";
+import * as checks from "../../../../server/checks/rules/check.ts";
+import type { JsonReport } from "../../../../server/cli/jsonReport.ts";
+import type { Cluster } from "../../../../server/io/cluster/ports.ts";
+import { maxBatchDocuments } from "../../../../server/unit/openFiles/documentCache.ts";
+import * as kubectlValues from "../../../../shared/manifest/kubectlValues.ts";
+import * as parsing from "../../../../shared/manifest/parseDocument.ts";
+import { configMap, openCatalog } from "../../../support/catalog.ts";
+import { cli } from "../../../support/cli.ts";
+import { createFakeCluster } from "../../../support/cluster.ts";
+import { folderWith } from "../../../support/folder.ts";
+import { pathWithKubectl } from "../../../support/kubectl.ts";
+import { repositoryWith } from "../../../support/repository.ts";
+import { overlayFiles } from "../../../support/workspace.ts";
+
+afterEach(() => vi.restoreAllMocks());
+
+/** A PATH with a shell script as this program, and the count of its runs. */
+function createCountedProgram(name: string, script: string): { readonly PATH: string; countRuns(): number } {
+  const { root, write } = folderWith();
+  const log = write("runs", "");
+  write(name, `#!/bin/sh\n[ "$1" = version ] || echo >>${log}\n${script}\n`, 0o755);
+  return { PATH: root, countRuns: () => readFileSync(log, "utf8").length };
+}
+
+function createFiles(count: number, print: (name: string) => string): Record<string, string> {
+  return Object.fromEntries(Array.from({ length: count }, (_, index) => [`app/item${index}.yaml`, print(`item${index}`)]));
+}
+
+test("a finding at an object's kind needs no second run of kustomize", async () => {
+  const { cluster } = createFakeCluster();
+  const client: Cluster = {
+    ...cluster,
+    async get(target, key, signal) {
+      const answer = await cluster.get(target, key, signal);
+      return key.kind === "Gadget" && "source" in answer ? { state: "noSuchKind", source: answer.source, message: "unknown" } : answer;
+    },
+  };
+  const { root } = folderWith({
+    "app/kustomization.yaml": "resources: [gadget.yaml]\nnameSuffix: -a\nsortOptions: {order: fifo}\n",
+    "app/gadget.yaml": "apiVersion: shop.example.org/v1\nmetadata: {name: gadget, namespace: shop}\nkind: Gadget\n",
+  });
+  const { PATH, countRuns } = createCountedProgram("kubectl", `exec ${path.join(pathWithKubectl(), "kubectl")}`);
+  const { stdout } = await cli("check -k app -o json", { cwd: root, client, variables: { PATH } });
+  const { findings }: JsonReport = JSON.parse(stdout);
+  expect(findings).toMatchObject([{ code: "unknown-kind", file: path.join("app", "gadget.yaml"), range: { start: { line: 3 } } }]);
+  expect(countRuns()).toBe(1);
+});
+
+test("a chart that does not apply itself is not traced", async () => {
+  const application = `apiVersion: argoproj.io/v1alpha1
+kind: Application
+metadata: {name: web, namespace: argocd}
+spec:
+  source: {repoURL: "https://git.example.org/ops/platform.git", path: web}
+  destination: {namespace: shop}
+`;
+  const script = 'echo ---; echo "# Source: apps/templates/web.yaml"; /bin/cat chart/templates/web.yaml';
+  const { PATH, countRuns } = createCountedProgram("helm", script);
+  const chart = { "apps/Chart.yaml": "apiVersion: v2\nname: apps\nversion: 1.0.0\n", "apps/templates/web.yaml": application };
+  await openCatalog({ ...chart, "web/settings.yaml": configMap("settings") }, { env: { PATH } });
+  expect(countRuns()).toBe(1);
+});
+
+test("the files of a namespace are analyzed once, after its policies have arrived", async () => {
+  const printDeployment = (name: string): string => `apiVersion: apps/v1
+kind: Deployment
+metadata: {name: ${name}, namespace: shop}
+spec:
+  selector: {matchLabels: {app: ${name}}}
+  template:
+    metadata: {labels: {app: ${name}}}
+    spec:
+      containers: [{name: main, image: "main:1"}]
+`;
+  const checkSnapshot = vi.spyOn(checks, "checkSnapshot");
+  const { root } = folderWith(createFiles(10, printDeployment));
+  expect((await cli("check -f app", { cwd: root, client: createFakeCluster().cluster })).stdout).toContain("10 to create");
+  // The first file is also analyzed to learn that it starts pods.
+  expect(checkSnapshot.mock.calls.length).toBeLessThanOrEqual(11);
+});
+
+test("a run with more files than stay parsed analyzes each at its first parse", { timeout: 60_000 }, async () => {
+  const count = maxBatchDocuments + 1;
+  const printAccount = (name: string): string => `apiVersion: v1\nkind: ServiceAccount\nmetadata: {name: ${name}, namespace: shop}\n`;
+  const { root } = folderWith({ ...overlayFiles, ...createFiles(count, printAccount) });
+  const parseDocument = vi.spyOn(parsing, "parseDocument");
+  expect((await cli("check -f app --live live", { cwd: root })).stdout).toContain(`${count} objects`);
+  expect(parseDocument.mock.calls.filter(([text]) => text.includes("name: item7,"))).toHaveLength(1);
+});
+
+test("base and head share the parse of a kustomization that the change does not reach", async () => {
+  const kustomization = "resources: [unreached-settings.yaml]\n";
+  const { root, write } = repositoryWith({
+    "other/kustomization.yaml": kustomization,
+    "other/unreached-settings.yaml": configMap("other"),
+    "app/settings.yaml": configMap("settings"),
+  });
+  write("app/settings.yaml", configMap("settings", "{mode: fast}"));
+  const readDocuments = vi.spyOn(kubectlValues, "readDocumentsAsKubectl");
+  const { stderr } = await cli("check -R -f . --changed-since HEAD", { cwd: root, client: createFakeCluster().cluster });
+  expect(stderr).toContain("affect 1 apply unit");
+  expect(readDocuments.mock.calls.filter(([text]) => text === kustomization)).toHaveLength(1);
+});
