@@ -53,14 +53,23 @@ export function printTable(title: string, rows: readonly Row[]): void {
   console.log();
 }
 
-interface Flags extends Partial<Readonly<Record<"json" | "only" | "repository" | "path" | "charts" | "baseline", string>>> {
+interface Flags extends Partial<Readonly<Record<"json" | "only" | "repository" | "path" | "charts" | "baseline" | "earlier", string>>> {
   readonly large?: boolean;
 }
 
 export function readFlags(): Flags {
   const text = { type: "string" } as const;
   return parseArgs({
-    options: { json: text, only: text, repository: text, path: text, charts: text, baseline: text, large: { type: "boolean" } },
+    options: {
+      json: text,
+      only: text,
+      repository: text,
+      path: text,
+      charts: text,
+      baseline: text,
+      earlier: text,
+      large: { type: "boolean" },
+    },
   }).values;
 }
 

@@ -14,6 +14,8 @@ export const cli: readonly string[] = [process.execPath, path.join(import.meta.d
 
 export interface Timed {
   readonly ms: number;
+  /** User and system time, with that of child processes. */
+  readonly cpuMs: number;
   readonly megabytes: number;
   readonly stdout: string;
 }
@@ -57,7 +59,7 @@ function createBench(root: string, server: TestServer): Bench {
     },
     async time(folder, [program = "", ...args], expected) {
       const env = { ...tools, HOME: mkdtempSync(path.join(root, "home-")) };
-      const start = performance.now();
+      const [start, cpuMsAtStart] = [performance.now(), readChildrenCpuMs()];
       const child = spawn(program, args, { cwd: path.join(root, folder), env });
       let megabytes = 0;
       const sampling = setInterval(() => {
@@ -68,7 +70,7 @@ function createBench(root: string, server: TestServer): Bench {
       clearInterval(sampling);
       if (!expected.test(stdout))
         throw new Error(`${args.join(" ")} did not print ${expected}:\n${stdout.slice(-1000)}${stderr.slice(-1000)}`);
-      return { ms, megabytes, stdout };
+      return { ms, cpuMs: readChildrenCpuMs() - cpuMsAtStart, megabytes, stdout };
     },
   };
 }
@@ -80,6 +82,14 @@ function readPeakMemory(pid: number | undefined): number {
   } catch {
     return 0;
   }
+}
+
+/** The CPU time of the child processes that have ended; NaN where the system has no /proc. */
+function readChildrenCpuMs(): number {
+  if (process.platform !== "linux") return Number.NaN;
+  const fieldsAfterName = readFileSync("/proc/self/stat", "utf8").split(") ").at(-1)?.split(" ") ?? [];
+  // `cutime` and `cstime`, in ticks of 10 ms.
+  return 10 * (Number(fieldsAfterName[13]) + Number(fieldsAfterName[14]));
 }
 
 export function ratioRow(name: string, ours: number, baseline: number, limit: number): Row {
@@ -134,22 +144,5 @@ export async function overlayRows({ write, time }: Bench, withLarge: boolean): P
   const rows = [ratioRow("check 200 overlays / a loop of kubectl kustomize", ours.ms, loop.ms, 0.8)];
   if (!withLarge) return rows;
   const large = await check(2000);
-  await time(
-    "repository2000",
-    [
-      "sh",
-      "-c",
-      `git add . && git -c user.name=bench -c user.email=bench@example.org -c gc.auto=0 commit -m all && echo "  paused: true" >>apps/app7/prod/size.yaml`,
-    ],
-    /files changed/,
-  );
-  const [changed = 0] = await measureInTurns(3, () =>
-    time("repository2000", [...cli, "check", "-f", "apps", "-R", "--changed-since", "HEAD"], /: 6 to create/),
-  );
-  return [
-    ...rows,
-    ratioRow("check 2,000 overlays / 200", large.ms, ours.ms, 11),
-    memoryRow(large, 800),
-    ratioRow("one changed overlay / all 2,000", changed, large.ms, 0.03),
-  ];
+  return [...rows, ratioRow("check 2,000 overlays / 200", large.ms, ours.ms, 11), memoryRow(large, 800)];
 }

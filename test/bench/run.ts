@@ -4,13 +4,15 @@
  * kube-apiserver. Exits 1 if a target is missed.
  *
  * `--repository FOLDER [--path SUBFOLDER]` and `--charts FOLDER` replace the generated input of `flux` and `chart`. `--baseline FILE` is the
- * `server.cjs` of an earlier commit, with which `flux/editor` compares keystrokes.
+ * `server.cjs` of an earlier commit, with which `flux/editor` compares keystrokes. `--earlier FOLDER` holds built checkouts of the commits
+ * that `cost` compares with, as `FOLDER/afcf1a80` and `FOLDER/362a90f0`. That group takes minutes, and runs only with `--large` or `--only`.
  */
 
 import { spawnSync } from "node:child_process";
 import { networkInterfaces } from "node:os";
 import { chartRows } from "./chartRows.ts";
 import { clusterRows, schemaRows } from "./cluster.ts";
+import { costRowsByPart } from "./costRows.ts";
 import { printTable, type Row, readFlags, writeJson } from "./figures.ts";
 import { fluxRows } from "./fluxRows.ts";
 import { activation, longFile, manyFiles, overlay, previewAndViews, smallFile, starts } from "./offline.ts";
@@ -37,6 +39,7 @@ const groups: Readonly<Record<string, Group>> = {
   cluster: { parts: [""], measure: clusterRows },
   plans: inParts({ deployments: () => onServer(deploymentRows), overlays: () => onServer((bench) => overlayRows(bench, large)) }),
   flux: { parts: ["empty", "large", "deployed", "editor", "changed"], measure: (parts) => onServer((bench) => fluxRows(bench, parts)) },
+  cost: inParts(Object.fromEntries(Object.entries(costRowsByPart).map(([part, measure]) => [part, () => onServer(measure)]))),
   chart: { parts: [""], measure: () => onServer(chartRows) },
   releases: { parts: [""], measure: () => onServer(remoteChartRows) },
 };
@@ -60,7 +63,8 @@ async function onServer(measure: (bench: Bench) => Promise<Rows>): Promise<Rows 
 }
 
 function isRequested(group: string, part: string): boolean {
-  return requestedNames?.includes(`${group}/${part}`) || ((requestedNames?.includes(group) ?? true) && (large || part !== "large"));
+  const isDefault = large || group !== "cost";
+  return requestedNames?.includes(`${group}/${part}`) || ((requestedNames?.includes(group) ?? isDefault) && (large || part !== "large"));
 }
 
 async function measureAll(): Promise<number> {
