@@ -30,9 +30,9 @@ export function sampled(
   return { name, figures: { p50, p95 }, target: target.join(", "), ok };
 }
 
-/** Prints rows as a table; the columns are the figures of the first. */
+/** Prints rows as a table, with a column for each figure that any of them has. */
 export function printTable(title: string, rows: readonly Row[]): void {
-  const columns = Object.keys(rows[0]?.figures ?? {});
+  const columns = [...new Set(rows.flatMap(({ figures }) => Object.keys(figures)))];
   const lines = [
     [title, ...columns, "target", "ok"],
     ...rows.map(({ name, figures, target, ok }) => [
