@@ -1,6 +1,7 @@
 import { readdirSync, readFileSync } from "node:fs";
 import path from "node:path";
 import { expect, test } from "vitest";
+import { publicFiles } from "./support/publicFiles.ts";
 import { toolBranchesByReason } from "./support/toolBranches.ts";
 
 /** What every group above `checks` may import. Only the front ends see more of the cluster module than its ports. */
@@ -87,6 +88,17 @@ test.each(Object.keys(mayImport))("%s imports only allowed modules", (module) =>
         .map((imported) => `${file} imports ${imported}`),
     );
   expect(wrong).toEqual([]);
+});
+
+test("a group imports only the public files of other groups, and each public file is imported", () => {
+  const getGroup = (file: string): string | undefined => /^server\/(\w+)\//.exec(file)?.[1];
+  const crossings = sources.flatMap((file) =>
+    importsOf(file)
+      .filter((imported) => getGroup(imported) !== undefined && getGroup(imported) !== getGroup(file))
+      .map((imported) => ({ file, imported })),
+  );
+  expect(crossings.filter(({ imported }) => !publicFiles.has(imported))).toEqual([]);
+  expect([...publicFiles].filter((file) => !crossings.some(({ imported }) => imported === file))).toEqual([]);
 });
 
 test("only server/repository/deployers imports from the folders of Flux, Argo CD and helmfile", () => {
