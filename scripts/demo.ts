@@ -6,7 +6,7 @@ import { runCommandLine } from "../server/cli/run.ts";
 import { toWorkspaceOptions } from "../server/cli/workspaceOptions.ts";
 import type { Session } from "../server/editor/session/model.ts";
 import { openSession } from "../server/editor/session/openSession.ts";
-import type { LocatedFix } from "../server/unit/types/session.ts";
+import type { FileFix } from "../server/unit/types/findings.ts";
 import { createLineIndex } from "../shared/manifest/lineIndex.ts";
 
 const root = path.resolve(import.meta.dirname, "..");
@@ -110,8 +110,8 @@ function fromMarkdown(markdown: string): string {
 }
 
 /** For each conflict the preferred fix, or the one that adds what the file lacks. Where the file has another value, it keeps it. */
-async function carefulFixes(from: Session, file: string, text: string): Promise<readonly LocatedFix["edits"][number][]> {
-  const chosen = new Map<LocatedFix["findings"][number], LocatedFix>();
+async function carefulFixes(from: Session, file: string, text: string): Promise<readonly FileFix["edits"][number][]> {
+  const chosen = new Map<FileFix["findings"][number], FileFix>();
   for (const fix of await from.fixesAt(file, { start: 0, end: text.length })) {
     if (!fix.preferred && !/^Merge|\(adds /.test(fix.title)) continue;
     for (const finding of fix.findings) if (!chosen.has(finding)) chosen.set(finding, fix);
@@ -119,7 +119,7 @@ async function carefulFixes(from: Session, file: string, text: string): Promise<
   return [...new Set(chosen.values())].flatMap(({ edits }) => edits);
 }
 
-function withEdits(text: string, edits: readonly LocatedFix["edits"][number][]): string {
+function withEdits(text: string, edits: readonly FileFix["edits"][number][]): string {
   const fromTheEnd = edits.toSorted((a, b) => b.range.start - a.range.start);
   return fromTheEnd.reduce((result, { range, newText }) => result.slice(0, range.start) + newText + result.slice(range.end), text);
 }

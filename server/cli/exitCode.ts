@@ -2,7 +2,8 @@
 
 import { selectUncountedFiles } from "../unit/plan/openChanges.ts";
 import { countActions, listFindings, listSentObjects } from "../unit/plan/summary.ts";
-import type { LiveStatus, Plan, PlanFinding } from "../unit/types/plan.ts";
+import type { PlanFinding } from "../unit/types/findings.ts";
+import type { LiveStatus, Plan } from "../unit/types/plan.ts";
 import type { CheckOptions } from "./arguments.ts";
 import { type CliEnvironment, exitCodes, type PlanRun } from "./model.ts";
 import { printLine } from "./printable.ts";

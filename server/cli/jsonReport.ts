@@ -21,7 +21,8 @@ import {
   type SentObject,
 } from "../unit/plan/summary.ts";
 import type { ChangedFile } from "../unit/types/changedFiles.ts";
-import type { DryRunReport, Gap, HelmReleaseStatus, Plan, PlanAction, PlanFinding, UnappliedChange } from "../unit/types/plan.ts";
+import type { PlanFinding } from "../unit/types/findings.ts";
+import type { DryRunReport, Gap, HelmReleaseStatus, Plan, PlanAction, UnappliedChange } from "../unit/types/plan.ts";
 import { countRunTotals, type PlanRun, type RunCounts } from "./model.ts";
 import { toOneBased } from "./reports/annotations.ts";
 

@@ -17,7 +17,8 @@ import { getRepositoryRelativeName } from "../repository/deployers/applyUnit.ts"
 import { splitPreexisting } from "../unit/plan/preexisting.ts";
 import { countActions, listFindings, listSentObjects } from "../unit/plan/summary.ts";
 import type { ChangedFile } from "../unit/types/changedFiles.ts";
-import type { InputFileText, Plan, PlanFinding, PlanOptions } from "../unit/types/plan.ts";
+import type { PlanFinding } from "../unit/types/findings.ts";
+import type { InputFileText, Plan, PlanOptions } from "../unit/types/plan.ts";
 import type { CheckOptions } from "./arguments.ts";
 import { describeSimulation, mergeSubmoduleRoots, openBase } from "./baseInputs.ts";
 import { correctGuessedRelease, hintIfReleaseNotInCluster } from "./chart.ts";

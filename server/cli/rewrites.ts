@@ -6,7 +6,8 @@ import { getErrorCode, readRegularFile } from "../io/files/regularFile.ts";
 import { encodeLikeOriginal } from "../io/files/textEncoding.ts";
 import { writeAtomically } from "../io/files/writeAtomically.ts";
 import { redactForCodeFrames } from "../unit/plan/redactValues.ts";
-import type { FileRewrite, Plan, PlannedFinding } from "../unit/types/plan.ts";
+import type { ObjectFinding, PlanFinding } from "../unit/types/findings.ts";
+import type { FileRewrite, Plan } from "../unit/types/plan.ts";
 import { type DiffSide, printUnifiedDiff } from "./unifiedDiff.ts";
 
 interface MergedRewrites {
@@ -48,12 +49,12 @@ export function mergeRewrites(plans: readonly Pick<Plan, "rewrites">[]): MergedR
 export function printFileRewrite(
   { file, text, edits }: FileRewrite,
   name: string,
-  findings: readonly PlannedFinding[],
+  findings: readonly ObjectFinding<PlanFinding>[],
   useColor: boolean,
   publicTexts: readonly string[] = [],
 ): string {
   const editedText = applyEdits(text, edits);
-  const toDiffSide = (content: string, otherContent: string, sideFindings: readonly PlannedFinding[]): DiffSide => {
+  const toDiffSide = (content: string, otherContent: string, sideFindings: readonly ObjectFinding<PlanFinding>[]): DiffSide => {
     const redactedLines = redactForCodeFrames(file, content, sideFindings).split(/\r?\n/);
     const otherLines = new Set(otherContent.split(/\r?\n/));
     return {
@@ -79,7 +80,7 @@ function holdsOnlyPublicText(line: string, publicTexts: readonly string[]): bool
 }
 
 /** Moves a finding to its position after the edits. Returns an empty list if an edit replaces that position. */
-function shiftFindingByEdits(finding: PlannedFinding, edits: readonly TextEdit[]): readonly PlannedFinding[] {
+function shiftFindingByEdits(finding: ObjectFinding<PlanFinding>, edits: readonly TextEdit[]): readonly ObjectFinding<PlanFinding>[] {
   const precedingEdits = edits.filter(({ range }) => range.start <= finding.range.start);
   if (precedingEdits.some(({ range }) => range.end > finding.range.start)) return [];
   const start = precedingEdits.reduce(

@@ -22,7 +22,8 @@ import {
   willUnitFail,
 } from "../unit/plan/summary.ts";
 import { describeUnit, listVerdictLines } from "../unit/plan/verdicts.ts";
-import type { Plan, PlanFinding, PlannedObject } from "../unit/types/plan.ts";
+import type { PlanFinding } from "../unit/types/findings.ts";
+import type { Plan, PlannedObject } from "../unit/types/plan.ts";
 import { formatCodeFrame } from "./codeFrame.ts";
 import { countRunTotals, type PlanRun } from "./model.ts";
 import { sanitizeLine } from "./printable.ts";

@@ -1,6 +1,6 @@
 import type { ManagedFieldsEntry, PredictionCertainty } from "../apply/model.ts";
 import type { FieldPath } from "../fieldpath/pathElement.ts";
-import type { Range } from "../manifest/model.ts";
+import type { ObjectKey, Range } from "../manifest/model.ts";
 import type { CommandEffect } from "./commandEffect.ts";
 
 export type Severity = "error" | "warning" | "information" | "hint";
@@ -147,10 +147,12 @@ export function rewordFinding<F extends Finding>(finding: F, overrides: Partial<
   };
 }
 
-/** One diagnostic about a manifest. */
+/** One diagnostic, from the rule to every output. `PlanFinding` and `FileFinding` add where it is shown. */
 export interface Finding extends FindingStatement {
   readonly code: string;
   readonly severity: Severity;
+  /** The object that the finding is about. It is set when the finding is located, and never for a finding about a whole unit. */
+  readonly object?: ObjectKey | undefined;
   readonly path: FieldPath;
   /** All fields of a finding that covers several. `path` is the first. */
   readonly fields?: readonly FieldPath[];

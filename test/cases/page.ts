@@ -21,7 +21,7 @@ import path from "node:path";
 import type { Session } from "../../server/editor/session/model.ts";
 import type { Cluster, ClusterKind, ObjectKey } from "../../server/io/cluster/ports.ts";
 import { findKindInCrds, parseCrds } from "../../server/io/files/index/customKinds.ts";
-import type { LocatedFix, ShownFinding } from "../../server/unit/types/session.ts";
+import type { FileFinding, FileFix } from "../../server/unit/types/findings.ts";
 import type { ManagerIdentity, ObjectWithManagedFields } from "../../shared/apply/model.ts";
 import { printPath } from "../../shared/fieldpath/printPath.ts";
 import { has as holds, iteratePaths } from "../../shared/fieldpath/set.ts";
@@ -132,7 +132,7 @@ async function afterFix(wanted: string, asked: Asked): Promise<string> {
   );
 }
 
-function textAfter(fix: Pick<LocatedFix, "edits" | "copies"> | undefined, { uri, text, id }: Asked): string {
+function textAfter(fix: Pick<FileFix, "edits" | "copies"> | undefined, { uri, text, id }: Asked): string {
   if (fix === undefined) return "not offered";
   const after = applied(text, fix.edits);
   const same = cases.find((other) => other.startsWith(id.slice(0, 3)) && has(other, uri) && readCase(other, uri) === after);
@@ -166,7 +166,7 @@ function inOrder(value: Value): Value {
 }
 
 /** The line with the diagnostic's range in brackets, the message, related locations and fixes. */
-async function findingText(finding: ShownFinding, { session, uri, text }: Asked): Promise<string> {
+async function findingText(finding: FileFinding, { session, uri, text }: Asked): Promise<string> {
   const { severity, code, message, certainty, range, related } = finding;
   expectActionable(finding);
   const unsure = certainty.kind === "certain" ? "" : ` (server decides: ${certainty.reason})`;
@@ -179,7 +179,7 @@ async function findingText(finding: ShownFinding, { session, uri, text }: Asked)
   ].join("\n");
 }
 
-function isSame(a: ShownFinding, b: ShownFinding): boolean {
+function isSame(a: FileFinding, b: FileFinding): boolean {
   return a.code === b.code && a.range.start === b.range.start && a.range.end === b.range.end;
 }
 

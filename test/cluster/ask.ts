@@ -6,7 +6,7 @@ import { readSettings } from "../../server/editor/lsp/editorSettings.ts";
 import type { Session } from "../../server/editor/session/model.ts";
 import { openSession } from "../../server/editor/session/openSession.ts";
 import { createCluster } from "../../server/io/cluster/cluster.ts";
-import type { ShownFinding } from "../../server/unit/types/session.ts";
+import type { FileFinding } from "../../server/unit/types/findings.ts";
 import { deserializePath } from "../../shared/fieldpath/pathElement.ts";
 import { printPath } from "../../shared/fieldpath/printPath.ts";
 import type { StatusBarState } from "../../shared/messages.ts";
@@ -40,7 +40,7 @@ export function findingsFor(
   text: string,
   apply: { readonly force: "on" | "off" },
   tree: Readonly<Record<string, string>> = {},
-): Promise<readonly ShownFinding[]> {
+): Promise<readonly FileFinding[]> {
   return asked(kubeconfig, text, { apply }, (session, uri) => session.getDiagnostics(uri), tree);
 }
 

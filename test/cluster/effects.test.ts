@@ -1,7 +1,7 @@
 /** What an apply does besides setting fields (removals, resets, take-overs): our prediction, and what the real server then does. */
 import { beforeAll, describe, expect, test } from "vitest";
 import { parse } from "yaml";
-import type { ShownFinding } from "../../server/unit/types/session.ts";
+import type { FileFinding } from "../../server/unit/types/findings.ts";
 import { findingsFor, fixedText } from "./ask.ts";
 import { applyNow, kubectlApply, playHistory, readLive } from "./play.ts";
 import { type EffectScenario, effects } from "./scenarios/effects.ts";
@@ -19,7 +19,7 @@ describe.each([...effects, ...immutable, ...lockedFields, ...textEffects, ...exp
   const text = `# field-manager: ${scenario.manager}\n${scenario.manifest}`;
   const { fix, force = false } = scenario;
   const settings = { force: force ? "on" : "off" } as const;
-  let findings: readonly ShownFinding[];
+  let findings: readonly FileFinding[];
   beforeAll(async () => {
     await playHistory(cluster, scenario);
     findings = await findingsFor(cluster.kubeconfig, text, settings);

@@ -9,7 +9,7 @@ import { parse, stringify } from "yaml";
 import { readSettings } from "../../server/editor/lsp/editorSettings.ts";
 import { openSession } from "../../server/editor/session/openSession.ts";
 import { createCluster } from "../../server/io/cluster/cluster.ts";
-import type { LocatedFix } from "../../server/unit/types/session.ts";
+import type { FileFix } from "../../server/unit/types/findings.ts";
 import { applyEdits } from "../../shared/manifest/applyEdits.ts";
 import { cli } from "../support/cli.ts";
 import { folderWith } from "../support/folder.ts";
@@ -308,7 +308,7 @@ async function listFixes(root: string, name: string, namespace: string, apply = 
   };
 }
 
-function writeFix(openedFile: string, { otherFile, edits, furtherFiles = [] }: LocatedFix): void {
+function writeFix(openedFile: string, { otherFile, edits, furtherFiles = [] }: FileFix): void {
   for (const file of [{ path: otherFile?.path ?? openedFile, edits }, ...furtherFiles])
     writeFileSync(file.path, applyEdits(readFileSync(file.path, "utf8"), file.edits));
 }

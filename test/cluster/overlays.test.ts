@@ -12,7 +12,7 @@ import { createCluster } from "../../server/io/cluster/cluster.ts";
 import { createWorkspaceFiles } from "../../server/io/files/files.ts";
 import { createCatalog } from "../../server/repository/catalog/catalog.ts";
 import { listKustomizationFiles } from "../../server/repository/catalog/renderings.ts";
-import type { LocatedFix, ShownFinding } from "../../server/unit/types/session.ts";
+import type { FileFinding, FileFix } from "../../server/unit/types/findings.ts";
 import { applied } from "../support/check.ts";
 import { folderWith } from "../support/folder.ts";
 import { waitForCrd } from "./play.ts";
@@ -182,8 +182,8 @@ async function asked<T>(overlay: string, ask: (session: Session, files: readonly
 
 interface Found {
   readonly file: string;
-  readonly finding: ShownFinding;
-  readonly fixes: readonly LocatedFix[];
+  readonly finding: FileFinding;
+  readonly fixes: readonly FileFix[];
 }
 
 function findings(overlay: string): Promise<readonly Found[]> {

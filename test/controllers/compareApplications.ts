@@ -1,7 +1,8 @@
 /** Compares the verdict that we give each Argo CD Application, and each ApplicationSet, with what the controllers did. */
 import type { UnitDecision } from "../../server/repository/deployers/deployer.ts";
 import { listFindings, willUnitFail } from "../../server/unit/plan/summary.ts";
-import type { Plan, PlanFinding } from "../../server/unit/types/plan.ts";
+import type { PlanFinding } from "../../server/unit/types/findings.ts";
+import type { Plan } from "../../server/unit/types/plan.ts";
 import { getAt, listAt, type Manifest } from "./manifest.ts";
 import type { Outcome } from "./model.ts";
 import { baseFolder } from "./tools/argoRepository.ts";

@@ -4,7 +4,7 @@
  */
 import { expect, onTestFinished } from "vitest";
 import { parseAllDocuments, stringify } from "yaml";
-import type { LocatedFix, ShownFinding } from "../../server/unit/types/session.ts";
+import type { FileFinding, FileFix } from "../../server/unit/types/findings.ts";
 import { lastAppliedAnnotation } from "../../shared/apply/lastApplied.ts";
 import { encodeManagedFields } from "../../shared/apply/managedFields.ts";
 import type { ObjectWithManagedFields } from "../../shared/apply/model.ts";
@@ -140,11 +140,11 @@ const uri = "app.yaml";
 export interface ModelEditor {
   text: string;
   clipboard: string | undefined;
-  findings(): Promise<readonly ShownFinding[]>;
-  fixes(finding: ShownFinding): Promise<readonly LocatedFix[]>;
-  fixAll(isExplicit: boolean): Promise<LocatedFix | undefined>;
+  findings(): Promise<readonly FileFinding[]>;
+  fixes(finding: FileFinding): Promise<readonly FileFix[]>;
+  fixAll(isExplicit: boolean): Promise<FileFix | undefined>;
   save(text: string): void;
-  take(fix: LocatedFix): void;
+  take(fix: FileFix): void;
   openBeside(text: string): Promise<void>;
   close(): void;
 }

@@ -37,7 +37,7 @@ const namesByFolder: Readonly<Record<string, string>> = {
 
   "repository/catalog": "builtObjects catalog fileRenderings innerUnits keptParents model renderings unitFinder units",
   "repository/deployers": `appliedState applySequence applyUnit deployedBy deployer destination fieldHandover globs helmMajor inventory
-    locatedFields objectId otherUnit policy preflight registry sourceFolders tools unitRun unstartedUnit`,
+    locatedFields objectId otherUnit policy preflight registry sourceFolders tools unitRuleFinding unitRun unstartedUnit`,
   "repository/deployers/helm": "command discovery hooks",
   "repository/deployers/helmfile": "discovery",
   "repository/render": "locatedValues model refusals renderer typing",
@@ -53,7 +53,7 @@ const namesByFolder: Readonly<Record<string, string>> = {
   "unit/queries": `context exportFix fixes leaveFields liveDocuments liveObjectText plans shownFindings unowned verifications writes
     writtenLinks`,
   "unit/session": "podPolicyReads session",
-  "unit/types": "changedFiles links plan remedies session unowned",
+  "unit/types": "changedFiles findings links plan remedies session unowned",
 
   "commit/explain": "explainErrors",
   "commit/migrate": "commands plan retirements scripts",

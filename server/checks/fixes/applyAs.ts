@@ -1,11 +1,11 @@
 import type { TextEdit } from "../../../shared/manifest/model.ts";
 import { isJsonText } from "../../../shared/manifest/printYaml.ts";
 import { findRemovalsIfManifestComplete } from "../../../shared/ownership/fields/conditionalRemovals.ts";
-import type { Fix } from "./fix.ts";
+import type { FixProvider } from "./fix.ts";
 import { fitTextIntoTitle } from "./titles.ts";
 
 /** Declares the document's applier in a comment at its top. Offers the most likely managers, and kubectl. */
-export const declareFieldManager: Fix = {
+export const declareFieldManager: FixProvider = {
   id: "apply-as",
   findingCodes: ["who-applies"],
   propose({ snapshot }) {
@@ -26,7 +26,7 @@ export const declareFieldManager: Fix = {
  * Adds an `apply-partial` comment at the top of the document. It settles a `removes-field` finding that depends on whether the file is the
  * complete object.
  */
-export const declarePartialOrComplete: Fix = {
+export const declarePartialOrComplete: FixProvider = {
   id: "record-partial",
   findingCodes: ["removes-field"],
   propose({ snapshot }) {

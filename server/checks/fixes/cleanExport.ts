@@ -1,7 +1,7 @@
 import { dropFields } from "../../../shared/manifest/dropFields.ts";
 import { findServerSetFields } from "../../../shared/ownership/fields/exportLeftovers.ts";
 import { formatCount } from "../../../shared/ownership/words.ts";
-import type { Fix } from "./fix.ts";
+import type { FixProvider } from "./fix.ts";
 import { keepsWritingField } from "./leaveField.ts";
 import { isExportedFromCluster } from "./unowned/candidates.ts";
 import { findUnownedFields } from "./unowned/unownedFields.ts";
@@ -13,7 +13,7 @@ export const exportFixLink = "Clean up the export";
  * Removes all server-set fields that an export from a cluster left in one object. Without its `resourceVersion`, a field that a controller
  * keeps writing would silently undo that controller's work. So such a field goes too, though never on save, or the fix is not preferred.
  */
-export const removeServerSetFields: Fix = {
+export const removeServerSetFields: FixProvider = {
   id: "clean-export",
   findingCodes: ["server-set-field", "stale-resource-version"],
   propose({ snapshot, code, path }) {

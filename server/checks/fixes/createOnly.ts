@@ -1,11 +1,11 @@
 import { fieldPath } from "../../../shared/fieldpath/pathElement.ts";
-import type { Fix } from "./fix.ts";
+import type { FixProvider } from "./fix.ts";
 
 /**
  * Makes Flux create the object and never update it. Offered when Flux's merge policy cannot help because the list or map is atomic. Never
  * preferred, because later changes to the file no longer reach the cluster.
  */
-export const annotateAsCreateOnly: Fix = {
+export const annotateAsCreateOnly: FixProvider = {
   id: "create-only",
   findingCodes: ["replaces-list"],
   propose({ snapshot: { policy } }) {

@@ -6,7 +6,7 @@ import { getFinalApplyOutcome } from "../../../shared/ownership/outcome.ts";
 import { findContestedField } from "../../../shared/ownership/predict.ts";
 import { getUpToDateLiveObject, type Snapshot } from "../../../shared/ownership/snapshot.ts";
 import { valueAtPath } from "../../../shared/typed/atPath.ts";
-import type { FindingToFix, FixDrawback, OfferedFix } from "./fix.ts";
+import type { FindingToFix, Fix, FixDrawback, OfferedFix } from "./fix.ts";
 import { keepsWritingField } from "./leaveField.ts";
 import { findStandingWriter, isContestedAtSecondApply } from "./nextApply.ts";
 import { toForcedSnapshot } from "./simulate.ts";
@@ -21,7 +21,7 @@ const remarksByDrawback: Readonly<Record<FixDrawback, string>> = {
 };
 
 /** A comparator that keeps the order of fixes without a drawback, and puts the others after them. */
-export function compareByDrawback(a: { readonly drawback?: FixDrawback }, b: { readonly drawback?: FixDrawback }): number {
+export function compareByDrawback(a: Pick<Fix, "drawback">, b: Pick<Fix, "drawback">): number {
   const order: readonly (string | undefined)[] = Object.keys(remarksByDrawback);
   return order.indexOf(a.drawback) - order.indexOf(b.drawback);
 }

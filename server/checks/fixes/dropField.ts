@@ -8,7 +8,7 @@ import type { Snapshot } from "../../../shared/ownership/snapshot.ts";
 import { formatShortValue } from "../../../shared/ownership/words.ts";
 import { findDefaultOfLiveField } from "../../../shared/ownership/writes/defaults.ts";
 import { findRemainingOwners, isRequiredField } from "../../../shared/ownership/writes/withoutField.ts";
-import type { Fix, FixProposal } from "./fix.ts";
+import type { FixProposal, FixProvider } from "./fix.ts";
 import { findFlippingField } from "./flippingField.ts";
 import {
   findResetPrevention,
@@ -26,7 +26,7 @@ import { fitFieldIntoTitle } from "./titles.ts";
  * still create the same object on an empty cluster. The fix is therefore preferred only for fields that are injected on every cluster and,
  * on explicit request, for autoscaled replicas.
  */
-export const dropField: Fix = {
+export const dropField: FixProvider = {
   id: "drop-field",
   findingCodes: ["apply-conflict", "takes-over", "replaces-list", "contested-field"],
   propose({ snapshot, code, path }) {

@@ -1,11 +1,11 @@
-/** The quick fix interface: given a finding, a fix offers ways to resolve it. */
+/** The quick fix interface: given a finding, a provider proposes fixes that resolve it. */
 import type { FieldPath } from "../../../shared/fieldpath/pathElement.ts";
 import type { FieldRemoval } from "../../../shared/manifest/dropFields.ts";
 import type { TextEdit } from "../../../shared/manifest/model.ts";
 import type { FieldValueWrite } from "../../../shared/manifest/writeValues.ts";
 import type { Snapshot } from "../../../shared/ownership/snapshot.ts";
 
-/** The input of a fix: a finding, identified by its data rather than its position, and the current snapshot. */
+/** The input of a provider: a finding, identified by its data rather than its position, and the current snapshot. */
 export interface FindingToFix {
   readonly code: string;
   readonly path: FieldPath;
@@ -37,10 +37,37 @@ export interface SavedFile {
  */
 export type FixDrawback = "reverted" | "dropsItems" | "discardsEdit" | "pinsValue";
 
-export type FixWording = Pick<FixProposal, "remarks" | "shortTitle" | "link" | "drawback">;
+/** One way to resolve a finding, from the provider to every output. `PlanFix` and `FileFix` add which files it edits. */
+export interface Fix {
+  /** The kind of fix: the id of its provider, if it has one. */
+  readonly id: string;
+  /** At most 60 characters (see titles.ts). It states whether the fix edits the file or copies a command. */
+  readonly title: string;
+  /** The consequences of the fix, shown in parentheses in the title as far as they fit. */
+  readonly remarks?: readonly string[];
+  /** The title without its remarks. */
+  readonly shortTitle?: string;
+  /** The link text in the field's hover; absent if the fix belongs only in menus. */
+  readonly link?: string;
+  /** Marks the recommended fix. At most one per finding is preferred. */
+  readonly preferred: boolean;
+  /** Why the user might regret the fix. The title says so. A provider sets one that it knows; simulation finds the others. */
+  readonly drawback?: FixDrawback | undefined;
+  /** Empty if the fix only copies a command. */
+  readonly edits: readonly TextEdit[];
+  /** A command or flag that the fix copies for the user to run. With edits, it must run before the next apply. */
+  readonly copies?: string | undefined;
+  /** Set if the edited file serves other units too. */
+  readonly isShared?: true;
+  /** Why no edit can be made safely. Choosing the fix only shows this sentence. */
+  readonly refusal?: string;
+}
 
-/** One way to resolve a finding: by editing the document, by removing fields from it, or by a command for the user to copy. */
-export type FixProposal = FixDescription & (NoCommand | ModelledCommand);
+/** A fix as a provider states it: it edits the document, removes fields from it, or has a command for the user to copy. */
+export type FixProposal = Pick<Fix, "title" | "remarks" | "shortTitle" | "link" | "drawback"> &
+  Partial<Pick<Fix, "preferred" | "edits">> &
+  FixMechanics &
+  (NoCommand | ModelledCommand);
 
 interface NoCommand {
   readonly copies?: undefined;
@@ -54,28 +81,16 @@ interface ModelledCommand {
   readonly afterCommand: () => Snapshot | undefined;
 }
 
-interface FixDescription {
-  /** At most 60 characters (see titles.ts). It states whether the fix edits the file or copies a command. */
-  readonly title: string;
-  /** The consequences of the fix, shown in parentheses in the title as far as they fit. */
-  readonly remarks?: readonly string[];
-  /** The title without its remarks. */
-  readonly shortTitle?: string;
-  /** The link text in the field's hover; absent if the fix belongs only in menus. */
-  readonly link?: string;
-  /** Marks the recommended fix. At most one per finding is preferred. */
-  readonly preferred?: boolean;
+/** How a fix is carried out and judged. */
+interface FixMechanics {
   /** Preferred on explicit request, but never applied automatically on save. */
   readonly isSkippedOnSave?: boolean;
-  /** Set by a fix that knows its drawback; simulation finds the others. */
-  readonly drawback?: FixDrawback;
   /** The file's value still differs from the live one, so the fix is simulated with a forced apply. Its title says so. */
   readonly needsForce?: boolean;
   /** The fix is for a manager that no longer writes, so it cannot undo the fix. */
   readonly retiresWriter?: true;
   /** The fix only declares how or whether the object is applied, so new findings after it do not count as caused by it. */
   readonly isDeclarationOnly?: true;
-  readonly edits?: readonly TextEdit[];
   /** The fields to remove. The fix is not offered if the text cannot be edited that way. */
   readonly fieldRemovals?: readonly FieldRemoval[];
   /** The values to write. The fix is not offered if that takes no edit, or if the text cannot be edited that way. */
@@ -85,20 +100,15 @@ interface FixDescription {
 }
 
 /** A proposal with defaults filled in for its optional properties. */
-export interface OfferedFix extends FixDescription {
-  /** The id of the fix that made the offer. */
-  readonly id: string;
-  readonly preferred: boolean;
-  /** Empty if the offer copies a command. */
-  readonly edits: readonly TextEdit[];
-  readonly copies?: ModelledCommand["copies"] | undefined;
+export interface OfferedFix extends Fix, FixMechanics {
   readonly afterCommand?: ModelledCommand["afterCommand"] | undefined;
   readonly resolves: readonly { readonly snapshot: Snapshot; readonly code: string; readonly path: FieldPath }[];
 }
 
-export interface Fix {
+/** Proposes one kind of fix. */
+export interface FixProvider {
   readonly id: string;
-  /** The codes of the findings that this fix can resolve. */
+  /** The codes of the findings that its fixes can resolve. */
   readonly findingCodes: readonly string[];
   propose(target: FindingToFix): FixProposal | readonly FixProposal[];
 }

@@ -12,7 +12,7 @@ import { removeServerSetFields } from "./cleanExport.ts";
 import { annotateAsCreateOnly } from "./createOnly.ts";
 import { addDrawbackToTitle, compareByDrawback, findDrawback, leavesFieldToWriter, mayComeFirst } from "./drawbacks.ts";
 import { dropField } from "./dropField.ts";
-import type { FindingToFix, Fix, OfferedFix } from "./fix.ts";
+import type { FindingToFix, FixProvider, OfferedFix } from "./fix.ts";
 import { forceConflicts } from "./force.ts";
 import { addLiveFieldsToFile } from "./keepField.ts";
 import { keepHandEdit } from "./keepHandEdit.ts";
@@ -30,7 +30,7 @@ import { useLiveValue } from "./useLiveValue.ts";
 import { writeAsStored } from "./writeAsStored.ts";
 
 /** All fixes in menu order: first those that adopt the live state, then those that leave a field to another manager, then force. */
-export const fixes: readonly Fix[] = [
+export const fixes: readonly FixProvider[] = [
   mergeManagedFieldsEntry,
   keepHandEdit,
   removeFromLiveObject,
@@ -113,7 +113,7 @@ export function proposeFixes(target: FindingToFix): readonly OfferedFix[] {
   return fixes.flatMap((fix) => listOffers(fix, target));
 }
 
-function listOffers(fix: Fix, target: FindingToFix): readonly OfferedFix[] {
+function listOffers(fix: FixProvider, target: FindingToFix): readonly OfferedFix[] {
   const { snapshot, code, path, wantsPreferredOnly } = target;
   if (!fix.findingCodes.includes(code)) return [];
   return [fix.propose(target)].flat().flatMap((proposal): readonly OfferedFix[] => {

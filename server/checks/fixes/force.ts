@@ -14,7 +14,7 @@ import type { Applier, LiveObject, Snapshot } from "../../../shared/ownership/sn
 import { shortenDifferingValues } from "../../../shared/ownership/text/differingText.ts";
 import { composeApplyCommand, findCommonKubectlTarget } from "../../../shared/ownership/text/kubectlCommands.ts";
 import { describeForceDamage } from "../rules/advice/force.ts";
-import type { Fix, FixProposal, SavedFile } from "./fix.ts";
+import type { FixProposal, FixProvider, SavedFile } from "./fix.ts";
 import { toForcedSnapshot } from "./simulate.ts";
 import { addRemarkToTitle, fitFieldIntoTitle, fitTextIntoTitle } from "./titles.ts";
 
@@ -26,7 +26,7 @@ import { addRemarkToTitle, fitFieldIntoTitle, fitTextIntoTitle } from "./titles.
  * live object the context is unknown, so only the flag is offered. If a different manager name applied the whole object before, the remedy
  * is that name rather than force.
  */
-export const forceConflicts: Fix = {
+export const forceConflicts: FixProvider = {
   id: "force",
   findingCodes: ["apply-conflict", "self-conflict", "first-apply"],
   propose({ snapshot, code, path, file, listConflictingSnapshots, wantsPreferredOnly, wantsHoverLinksOnly }) {

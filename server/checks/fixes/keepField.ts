@@ -6,13 +6,13 @@ import { areAllAutomaticWriters } from "../../../shared/ownership/roles.ts";
 import { findAncestorGroup } from "../../../shared/ownership/text/groupByAncestor.ts";
 import { formatCount, formatShortValue } from "../../../shared/ownership/words.ts";
 import { isLeftToOwner } from "../rules/advice/lastApplied.ts";
-import type { FindingToFix, Fix } from "./fix.ts";
+import type { FindingToFix, FixProvider } from "./fix.ts";
 import { listLeftoversOfFinding } from "./removeLive.ts";
 import { fitFieldIntoTitle } from "./titles.ts";
 import { useLiveValueName } from "./useLiveValue.ts";
 
 /** Adds missing live fields to the file, so that they are kept and owned. Never offered for Secrets. */
-export const addLiveFieldsToFile: Fix = {
+export const addLiveFieldsToFile: FixProvider = {
   id: "keep-field",
   findingCodes: ["ignored-field", "removes-field", "keeps-field", "left-behind"],
   propose(target) {

@@ -1,12 +1,12 @@
 import { equalPaths } from "../../../shared/fieldpath/pathElement.ts";
 import { findManualEdits, type ManualEdit } from "../../../shared/ownership/fields/manualEdits.ts";
-import type { Fix } from "./fix.ts";
+import type { FixProvider } from "./fix.ts";
 import { composeAddFieldsTitle } from "./keepField.ts";
 import { listLeftoversOfFinding } from "./removeLive.ts";
 import { composeLiveValueTitle, useLiveValueName } from "./useLiveValue.ts";
 
 /** Copies a manual edit from the live object into the manifest, so that the next apply keeps it. Never offered for Secrets. */
-export const keepHandEdit: Fix = {
+export const keepHandEdit: FixProvider = {
   id: "keep-hand-edit",
   findingCodes: ["edited-by-hand"],
   propose(target) {

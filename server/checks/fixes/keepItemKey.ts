@@ -6,11 +6,11 @@ import { findRekeyedItems } from "../../../shared/ownership/fields/droppedFields
 import { findIncompleteMergeKeys } from "../../../shared/ownership/fields/partialKeys.ts";
 import { formatList, formatShortValue } from "../../../shared/ownership/words.ts";
 import { valueAtPath } from "../../../shared/typed/atPath.ts";
-import type { FindingToFix, Fix } from "./fix.ts";
+import type { FindingToFix, FixProvider } from "./fix.ts";
 import { fitTextIntoTitle } from "./titles.ts";
 
 /** Restores a changed or omitted merge key, so that the manifest's item matches the live item. */
-export const restoreMergeKey: Fix = {
+export const restoreMergeKey: FixProvider = {
   id: "keep-item-key",
   findingCodes: ["moved-item", "partial-key"],
   propose(target) {

@@ -6,14 +6,14 @@ import { groupLeftBehindFields, planLeftoverRetirement } from "../rules/removals
 import { findHalfRemovedItem, planConflictRetirement } from "../rules/retirement/conflictAdvice.ts";
 import { isAnonymous, planRetirement, type Retirement } from "../rules/retirement/planRetirement.ts";
 import { adviseRetirement, nameRetiredDeployers } from "../rules/retirement/retirementText.ts";
-import type { FindingToFix, Fix } from "./fix.ts";
+import type { FindingToFix, FixProvider } from "./fix.ts";
 import { fitTextIntoTitle } from "./titles.ts";
 
 /**
  * Offers the command that retires a former deployer, or the applier's own old entry, by merging it into the applier's. No value changes,
  * but the next apply removes the fields that the manifest lacks. The editor shows them before it copies the command.
  */
-export const mergeManagedFieldsEntry: Fix = {
+export const mergeManagedFieldsEntry: FixProvider = {
   id: "hand-over",
   findingCodes: ["self-conflict", "left-behind", "apply-conflict", "keeps-field", "invalid-field"],
   propose(target) {

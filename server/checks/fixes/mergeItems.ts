@@ -4,7 +4,7 @@ import { mergeWithLiveValue } from "../../../shared/ownership/mergeBase.ts";
 import { findContestedField } from "../../../shared/ownership/predict.ts";
 import { compareCollections } from "../../../shared/ownership/text/changeText.ts";
 import { formatCount, formatList } from "../../../shared/ownership/words.ts";
-import type { Fix } from "./fix.ts";
+import type { FixProvider } from "./fix.ts";
 import { rewriteValue } from "./rewriteValue.ts";
 import { maxTitleLength } from "./titles.ts";
 import { isSpecificToLiveObject } from "./useLiveValue.ts";
@@ -13,7 +13,7 @@ import { isSpecificToLiveObject } from "./useLiveValue.ts";
  * Merges other managers' changes of an atomic list or map into the file, and keeps the user's. The result differs from the live value, so an
  * apply that checks ownership must be forced once. If the merge equals the live value, "Use the live value" is that fix.
  */
-export const mergeItems: Fix = {
+export const mergeItems: FixProvider = {
   id: "merge-items",
   findingCodes: ["apply-conflict", "replaces-list", "takes-over"],
   propose({ snapshot, code, path, wantsPreferredOnly }) {

@@ -4,14 +4,14 @@ import { findFieldLocations } from "../../../shared/manifest/locate.ts";
 import type { FieldLocation } from "../../../shared/manifest/model.ts";
 import type { Snapshot } from "../../../shared/ownership/snapshot.ts";
 import { valueAtPath } from "../../../shared/typed/atPath.ts";
-import type { Fix } from "./fix.ts";
+import type { FixProvider } from "./fix.ts";
 import { fitFieldIntoTitle } from "./titles.ts";
 
 /**
  * Removes a duplicate list item or map key. Preferred if the removed one had no effect: kubectl sends the last duplicate key, containers
  * see the last duplicate environment variable, and identical items are interchangeable.
  */
-export const removeDuplicate: Fix = {
+export const removeDuplicate: FixProvider = {
   id: "remove-duplicate",
   findingCodes: ["duplicate-item", "yaml-duplicate-key"],
   propose({ snapshot, code, path, ordinal }) {

@@ -1,13 +1,13 @@
 import { isFilledByClusterIfOmitted } from "../../../shared/ownership/fields/injectedFields.ts";
 import { findFieldOwners } from "../../../shared/ownership/owners.ts";
-import type { Fix } from "./fix.ts";
+import type { FixProvider } from "./fix.ts";
 import { fitFieldIntoTitle } from "./titles.ts";
 
 /**
  * Removes a field that the API server would reject, ignore or set itself, and any emptied parent. Preferred if the manifest creates the
  * same object without it.
  */
-export const removeField: Fix = {
+export const removeField: FixProvider = {
   id: "remove-field",
   findingCodes: ["unknown-field", "status-ignored", "injected-placeholder", "null-value", "over-claimed"],
   propose({ snapshot, code, path }) {

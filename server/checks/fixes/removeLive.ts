@@ -4,13 +4,13 @@ import { formatCount } from "../../../shared/ownership/words.ts";
 import { groupAddedFields } from "../rules/ownership/editedByHand.ts";
 import { groupLeftBehindFields } from "../rules/removals/leftBehind.ts";
 import { planLiveRemoval } from "../rules/retirement/liveRemoval.ts";
-import type { FindingToFix, Fix } from "./fix.ts";
+import type { FindingToFix, FixProvider } from "./fix.ts";
 import { fitFieldIntoTitle } from "./titles.ts";
 
 /**
  * Offers a command that removes live fields that applying the file would never remove: manual additions and leftovers of earlier applies.
  */
-export const removeFromLiveObject: Fix = {
+export const removeFromLiveObject: FixProvider = {
   id: "remove-live",
   findingCodes: ["edited-by-hand", "left-behind"],
   propose(target) {

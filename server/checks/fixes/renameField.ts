@@ -3,7 +3,7 @@ import { findAliasUsesAt, findFieldLocations } from "../../../shared/manifest/lo
 import { suggestFieldName } from "../../../shared/ownership/validation/schemaProblems.ts";
 import { typeAtPath, valueAtPath } from "../../../shared/typed/atPath.ts";
 import { validate } from "../../../shared/typed/validate.ts";
-import type { FindingToFix, Fix } from "./fix.ts";
+import type { FindingToFix, FixProvider } from "./fix.ts";
 import { fitTextIntoTitle } from "./titles.ts";
 
 /**
@@ -11,7 +11,7 @@ import { fitTextIntoTitle } from "./titles.ts";
  * schema came from the cluster, since a newer cluster may know the original name. The new name is a guess, so the fix is never applied
  * automatically.
  */
-export const renameField: Fix = {
+export const renameField: FixProvider = {
   id: "rename-field",
   findingCodes: ["unknown-field"],
   propose(target) {

@@ -3,11 +3,11 @@ import type { TextEdit } from "../../../shared/manifest/model.ts";
 import { hasSecretValues } from "../../../shared/manifest/writtenText.ts";
 import { resolveSchemaType } from "../../../shared/schema/resolve.ts";
 import { typeAtPath } from "../../../shared/typed/atPath.ts";
-import type { Fix } from "./fix.ts";
+import type { FixProvider } from "./fix.ts";
 import { fitTextIntoTitle } from "./titles.ts";
 
 /** Adds or removes quotes so that kubectl sends the scalar type that the schema expects. */
-export const addOrRemoveQuotes: Fix = {
+export const addOrRemoveQuotes: FixProvider = {
   id: "retype-value",
   findingCodes: ["wrong-type", "yaml-problem", "yaml-1.1-value"],
   propose({ snapshot, code, path }) {

@@ -3,11 +3,11 @@ import { printPathElement } from "../../../shared/fieldpath/printPath.ts";
 import type { Value } from "../../../shared/fieldpath/value.ts";
 import type { Snapshot } from "../../../shared/ownership/snapshot.ts";
 import { listValueChildren, type MapFieldOrListItem, typeAtPath, valueAtPath } from "../../../shared/typed/atPath.ts";
-import type { Fix } from "./fix.ts";
+import type { FixProvider } from "./fix.ts";
 import { fitFieldIntoTitle } from "./titles.ts";
 
 /** Reorders a list's items to match the live object, keeping each item's text and comments. */
-export const useLiveOrder: Fix = {
+export const useLiveOrder: FixProvider = {
   id: "use-live-order",
   findingCodes: ["reorders-list"],
   propose({ snapshot, path, wantsPreferredOnly }) {

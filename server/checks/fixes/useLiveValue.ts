@@ -10,7 +10,7 @@ import { findImmutableFieldChanges } from "../../../shared/ownership/validation/
 import { formatList } from "../../../shared/ownership/words.ts";
 import { valueAtPath } from "../../../shared/typed/atPath.ts";
 import { listClaimTemplateNames } from "../rules/advice/dataLoss.ts";
-import type { Fix } from "./fix.ts";
+import type { FixProvider } from "./fix.ts";
 import { rewriteValue } from "./rewriteValue.ts";
 import { fitFieldIntoTitle, fitValueIntoTitle } from "./titles.ts";
 
@@ -21,7 +21,7 @@ export const useLiveValueName = "Use the live value";
  * Writes the live value into the manifest, to share ownership of the field or leave an immutable field unchanged. Secret values are masked
  * and never written. Preferred if the values are equivalent.
  */
-export const useLiveValue: Fix = {
+export const useLiveValue: FixProvider = {
   id: "use-live-value",
   findingCodes: ["apply-conflict", "self-conflict", "replaces-list", "immutable-field", "spelling", "image-rollback"],
   propose({ snapshot, code, path, wantsPreferredOnly }) {

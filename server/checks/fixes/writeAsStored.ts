@@ -7,12 +7,12 @@ import { emptiesParent, findUnsettledField, type UnsettledField } from "../../..
 import { predictStoredObject } from "../../../shared/ownership/comparison/storedObject.ts";
 import type { Snapshot } from "../../../shared/ownership/snapshot.ts";
 import { pluralize } from "../../../shared/ownership/words.ts";
-import type { Fix, FixProposal } from "./fix.ts";
+import type { FixProposal, FixProvider } from "./fix.ts";
 import { simulateEdits } from "./simulate.ts";
 import { fitFieldIntoTitle, fitValueIntoTitle } from "./titles.ts";
 
 /** Makes the manifest say what the server stores, so that the deployer sees no difference. The stored object stays the same. */
-export const writeAsStored: Fix = {
+export const writeAsStored: FixProvider = {
   id: "write-as-stored",
   findingCodes: ["stays-out-of-sync"],
   propose({ snapshot, path }) {

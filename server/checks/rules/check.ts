@@ -22,7 +22,7 @@ import { rules } from "./rules.ts";
 import { isFindingSuppressed, type Suppressions } from "./suppression.ts";
 
 /** A finding whose message is not composed yet. */
-type Draft = Omit<Finding, "message">;
+type Draft = Omit<Finding, "message" | "object">;
 
 /**
  * Runs all rules on one object and returns their findings. Memoized, because each fix simulation compares its result with these findings.
@@ -142,7 +142,11 @@ type RuleConfig = Pick<Snapshot, "levels"> & Suppressions;
 type PartialFinding = Partial<Draft> & FindingStatement & Pick<Finding, "path" | "range">;
 
 /** Builds a finding at a text range with the configured severity; undefined if it is suppressed. */
-export function createFindingUnlessSuppressed(config: RuleConfig, rule: UnitRule, partialFinding: PartialFinding): Finding | undefined {
+export function createFindingUnlessSuppressed(
+  config: RuleConfig,
+  rule: UnitRule,
+  partialFinding: PartialFinding,
+): Omit<Finding, "object"> | undefined {
   const draft = draftUnlessSuppressed(config, rule, partialFinding);
   return draft && toFinding(draft);
 }

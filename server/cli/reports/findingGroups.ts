@@ -2,7 +2,8 @@
 
 import { groupBy } from "../../../shared/fieldpath/collections.ts";
 import { type FindingOccurrence, listOccurrences } from "../../unit/plan/listedFindings.ts";
-import type { Plan, PlanFinding } from "../../unit/types/plan.ts";
+import type { PlanFinding } from "../../unit/types/findings.ts";
+import type { Plan } from "../../unit/types/plan.ts";
 
 /** The first occurrence stands for the group. */
 export type FindingGroup = readonly [FindingOccurrence, ...FindingOccurrence[]];

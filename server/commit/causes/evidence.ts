@@ -4,7 +4,7 @@ import { listScalarTexts, stringAt, type Value, valueAt } from "../../../shared/
 import type { ObjectKey } from "../../io/cluster/ports.ts";
 import { kustomizationNames } from "../../io/files/index/kustomization.ts";
 import { projectKind } from "../../repository/deployers/registry.ts";
-import type { PlanFinding } from "../../unit/types/plan.ts";
+import type { PlanFinding } from "../../unit/types/findings.ts";
 import type { Edit } from "./edits.ts";
 
 export interface Deletion {

@@ -11,7 +11,8 @@ import type { ApplyUnit, SourceLocation } from "../../repository/deployers/apply
 import { getObjectId, type ObjectId } from "../../repository/deployers/objectId.ts";
 import { listValueSources } from "../../repository/deployers/registry.ts";
 import { readObjectKey } from "../../unit/liveState/liveStore.ts";
-import type { PlanFinding, PlannedObject, PredictedUnit } from "../../unit/types/plan.ts";
+import type { PlanFinding } from "../../unit/types/findings.ts";
+import type { PlannedObject, PredictedUnit } from "../../unit/types/plan.ts";
 import { listIncludingFolders, type Sides } from "../changes/changedInputs.ts";
 import type { FormerTexts } from "../placement/unitEvidence.ts";
 import { type Edit, locateSourcePath } from "./edits.ts";

@@ -13,7 +13,8 @@ import { markPreexisting, mayBePreexisting } from "../../unit/plan/preexisting.t
 import { runUnit } from "../../unit/plan/runUnit.ts";
 import { listFindings, willUnitFail } from "../../unit/plan/summary.ts";
 import { toPlan } from "../../unit/plan/toPlan.ts";
-import type { OwnershipService, Plan, PredictedUnit, UnitFinding } from "../../unit/types/plan.ts";
+import type { UnitFinding } from "../../unit/types/findings.ts";
+import type { OwnershipService, Plan, PredictedUnit } from "../../unit/types/plan.ts";
 import { withNote } from "../ordering/model.ts";
 import { flatMapUnits } from "../planner/concurrency.ts";
 import { planSelectedUnit } from "../planner/planSelection.ts";

@@ -8,9 +8,9 @@ import { isMap } from "../../../shared/fieldpath/value.ts";
 import { findMostSimilarName } from "../../../shared/ownership/text/nearestName.ts";
 import { unusedValue } from "../../checks/rules/deployment/unusedValue.ts";
 import type { RenderedUnit } from "../../repository/catalog/renderings.ts";
+import type { UnitFindingDraft } from "../../repository/deployers/unitRuleFinding.ts";
 import { startsWithKeys } from "../../repository/render/helm/values.ts";
 import type { GivenValue, Rendering, ValuesProbe } from "../../repository/render/model.ts";
-import type { UnitFindingDraft } from "../../unit/types/plan.ts";
 
 const toId = (keys: readonly string[]): string => keys.join("\n");
 const printObjects = memoize(({ objects }: Rendering): string => objects.map(({ value }) => printJson(value)).join());

@@ -11,8 +11,9 @@ import { brokenReference, consequenceByUser, describeTarget } from "../../checks
 import type { ObjectKey } from "../../io/cluster/ports.ts";
 import { getObjectId } from "../../repository/deployers/objectId.ts";
 import { createFindingAt } from "../../unit/plan/linkedObjects.ts";
+import type { ObjectFinding, PlanFinding, PlanFix } from "../../unit/types/findings.ts";
 import type { FieldSite, LinkedReference, ObjectLinks } from "../../unit/types/links.ts";
-import type { PlannedFinding, PlannedFix, PlannedObject, PredictedUnit } from "../../unit/types/plan.ts";
+import type { PlannedObject, PredictedUnit } from "../../unit/types/plan.ts";
 
 export interface Linked {
   readonly run: PredictedUnit;
@@ -73,8 +74,8 @@ export function toWrittenName<T extends Name>({ unit }: PredictedUnit, target: T
 }
 
 /** Returns the findings by the key of the planned object that they belong to. */
-export function wordBrokenReferences(broken: readonly BrokenReference[]): ReadonlyMap<ObjectKey, readonly PlannedFinding[]> {
-  const findingsByKey = new Map<ObjectKey, PlannedFinding[]>();
+export function wordBrokenReferences(broken: readonly BrokenReference[]): ReadonlyMap<ObjectKey, readonly ObjectFinding<PlanFinding>[]> {
+  const findingsByKey = new Map<ObjectKey, ObjectFinding<PlanFinding>[]>();
   const isAtLoss = ({ loss, reference }: BrokenReference): boolean => loss !== undefined && !reference.isNew;
   const groups = groupBy(broken, (one) => {
     const { run, planned } = (isAtLoss(one) && one.loss) || one.user;
@@ -121,7 +122,7 @@ function getSite({ reference, offer }: BrokenReference): FieldSite {
 }
 
 /** Offers an edit only if all references are in one file, each as a plain name and not as part of a template or through an alias. */
-function createFix(group: readonly [BrokenReference, ...BrokenReference[]], title: string): readonly PlannedFix[] {
+function createFix(group: readonly [BrokenReference, ...BrokenReference[]], title: string): readonly PlanFix[] {
   const { file, text } = getSite(group[0]);
   const allEdits = group.flatMap((one) => (getSite(one).file === file && createEdit(one)) || []);
   const edits = [...new Map(allEdits.map((edit) => [edit.range.start, edit])).values()];

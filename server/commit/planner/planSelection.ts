@@ -22,7 +22,8 @@ import type { LastReleaseReader, ReleasePrefetcher } from "../../unit/liveState/
 import { planRenderProblems } from "../../unit/plan/planBuild.ts";
 import { createSourceTexts } from "../../unit/plan/sourceTexts.ts";
 import { listFindings } from "../../unit/plan/summary.ts";
-import type { InputFileText, Plan, PlanFinding, PlanOptions, PredictedUnit, RuleSettings } from "../../unit/types/plan.ts";
+import type { PlanFinding } from "../../unit/types/findings.ts";
+import type { InputFileText, Plan, PlanOptions, PredictedUnit, RuleSettings } from "../../unit/types/plan.ts";
 import type { PlanningSession } from "../../unit/types/session.ts";
 import { listPrerequisites, type Prerequisite } from "../ordering/prerequisites.ts";
 import type { UnitSelection } from "../selection/selectUnits.ts";

@@ -10,7 +10,8 @@ import { getRepositoryRelativeName, locateFileStart, type SourceLocation } from 
 import { describeUnexpectedError } from "../../repository/render/refusals.ts";
 import { createUnitFinding } from "../../unit/builds/unitFindings.ts";
 import { assemblePlan } from "../../unit/plan/fragment.ts";
-import type { Gap, InputFileText, Plan, RuleSettings, UnitFinding } from "../../unit/types/plan.ts";
+import type { UnitFinding } from "../../unit/types/findings.ts";
+import type { Gap, InputFileText, Plan, RuleSettings } from "../../unit/types/plan.ts";
 import type { UnitSelection } from "./selectUnits.ts";
 import { findDisabledEntry, isStaticPod } from "./unappliedInputs.ts";
 

@@ -10,7 +10,7 @@ import type { StatusBarState } from "../../../shared/messages.ts";
 import { removesObject } from "../../checks/rules/removals/removesObject.ts";
 import type { WorkspaceOptions } from "../../commit/planner/workspaces.ts";
 import { isWithin } from "../../io/files/findFiles.ts";
-import type { ShownFinding } from "../../unit/types/session.ts";
+import type { FileFinding } from "../../unit/types/findings.ts";
 import { checkingStatus, describeStandingStatus } from "../queries/changeStatus.ts";
 import type { Session } from "../session/model.ts";
 import type { StandingFinder } from "../store/model.ts";
@@ -64,7 +64,7 @@ export function withChanges(session: Session, getOptions: () => WorkspaceOptions
     return (ownPlans) => findFileStanding(store.getSnapshot(), file, ownPlans);
   }
 
-  async function getDiagnostics(uri: string): Promise<readonly ShownFinding[]> {
+  async function getDiagnostics(uri: string): Promise<readonly FileFinding[]> {
     const followed = filesByUri.get(uri);
     const isChecked = followed !== undefined && isKnownToCheck(store.getSnapshot(), followed.file);
     const ownPlans = isChecked ? await session.getPlans(uri, { objectFindings: false }) : [];
@@ -79,7 +79,7 @@ export function withChanges(session: Session, getOptions: () => WorkspaceOptions
       : { ...reviseFindings(ownFindings, plans, file, text), ownIds: new Set(ownFindings.map(identifyFinding)) };
     if (revision !== undefined) followed.revision = revision;
     // Another unit may take the object over, so a new deletion waits for the plan.
-    const isKept = (finding: ShownFinding, id = identifyFinding(finding)): boolean =>
+    const isKept = (finding: FileFinding, id = identifyFinding(finding)): boolean =>
       !revision?.overruled.has(id) && !(changes.isOutdated && finding.code === removesObject.code && !revision?.ownIds.has(id));
     return [...ownFindings.filter((finding) => isKept(finding)), ...(revision?.added ?? [])];
   }

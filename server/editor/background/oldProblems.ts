@@ -5,7 +5,8 @@ import type { Workspace } from "../../repository/catalog/model.ts";
 import { getObjectId } from "../../repository/deployers/objectId.ts";
 import { identifyAcrossRevisions, markPreexisting } from "../../unit/plan/preexisting.ts";
 import { listFindings } from "../../unit/plan/summary.ts";
-import type { OwnershipService, Plan, PlanFinding, PlannedObject, PredictionCache } from "../../unit/types/plan.ts";
+import type { PlanFinding } from "../../unit/types/findings.ts";
+import type { OwnershipService, Plan, PlannedObject, PredictionCache } from "../../unit/types/plan.ts";
 
 /** A plan of the base holds for as long as the predictions that were made with the same live objects. */
 const getBasePlansByUnitId = memoize((_: PredictionCache) => new Map<string, Promise<Plan | undefined>>());

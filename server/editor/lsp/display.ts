@@ -16,7 +16,7 @@ import { composeMessageWithCommand } from "../../../shared/ownership/finding.ts"
 import { limitInformationFindings } from "../../checks/printers/foldFindings.ts";
 import { formatStackWithoutMessage } from "../../io/process/safeStack.ts";
 import { describeUnexpectedError } from "../../repository/render/refusals.ts";
-import type { ShownFinding } from "../../unit/types/session.ts";
+import type { FileFinding } from "../../unit/types/findings.ts";
 import type { Session } from "../session/model.ts";
 import type { ClientAbilities } from "./abilities.ts";
 import { createConnectionLog } from "./log.ts";
@@ -141,7 +141,7 @@ export function createEditorResultPublisher(
 }
 
 /** Applies `foldFindings` to each object's findings. */
-function foldFindingsPerObject(findings: readonly ShownFinding[]): readonly ShownFinding[] {
+function foldFindingsPerObject(findings: readonly FileFinding[]): readonly FileFinding[] {
   const findingsByObject = groupBy(findings, (finding) => finding.object && `${finding.document} ${finding.item}`);
   return [...findingsByObject.values()].flatMap((objectFindings) => limitInformationFindings(objectFindings));
 }

@@ -34,8 +34,9 @@ import { toSanitizedLine } from "../../../shared/ownership/words.ts";
 import { type PreviewTarget, previewApplyCommand } from "../../../shared/protocol/preview.ts";
 import { buildWriteDiff } from "../../checks/printers/explainWrite.ts";
 import { getViewObjectId, toLineRange } from "../../unit/plan/viewIds.ts";
+import type { FileFinding, FileFix, FileOperation } from "../../unit/types/findings.ts";
 import type { DryRunReport } from "../../unit/types/plan.ts";
-import type { DryRunProposal, ExplainedWrite, FileOperation, LocatedFix, LocatedLens, ShownFinding } from "../../unit/types/session.ts";
+import type { DryRunProposal, ExplainedWrite, LocatedLens } from "../../unit/types/session.ts";
 import type { ClientAbilities } from "./abilities.ts";
 
 export function toProtocolRange(document: TextDocument, { start, end }: Range): ProtocolRange {
@@ -61,7 +62,7 @@ export const diagnosticSource = "field-ownership";
  */
 export function toDiagnostic(
   document: TextDocument,
-  finding: ShownFinding,
+  finding: FileFinding,
   ruleDocsUrl?: string,
   openDocuments: ReadonlyMap<string, TextDocument> = new Map(),
 ): Diagnostic {
@@ -115,7 +116,7 @@ export function readRequestedActionKinds(
 /** Converts a fix to a code action. Of the request's `diagnostics`, those that the fix resolves are attached to the action. */
 export function toCodeAction(
   document: TextDocument,
-  fix: LocatedFix,
+  fix: FileFix,
   diagnostics: readonly Diagnostic[],
   client: ClientAbilities,
 ): CodeAction {
@@ -133,7 +134,7 @@ export function toCodeAction(
   };
 }
 
-function toCommandPreview({ copies, findings }: LocatedFix): Pick<CopyToClipboardParams, "preview"> {
+function toCommandPreview({ copies, findings }: FileFix): Pick<CopyToClipboardParams, "preview"> {
   const command = findings.find((finding) => finding.command?.line === copies)?.command;
   if (command?.preview === undefined) return {};
   return {
@@ -147,7 +148,7 @@ function getDiagnosticKey({ code, range }: Diagnostic): string {
 }
 
 /** Builds the fix-all action. If the user asked for it in our extension, it opens a preview first if more than one field changes. */
-export function toFixAllAction(document: TextDocument, fix: LocatedFix, client: ClientAbilities, isExplicit: boolean): CodeAction {
+export function toFixAllAction(document: TextDocument, fix: FileFix, client: ClientAbilities, isExplicit: boolean): CodeAction {
   const { title, version } = fix;
   if (!client.isOwnExtension || !isExplicit || fix.findings.length < 2)
     return { title, kind: fixAllActionKind, ...toCodeActionEdit(document, fix, client) };
@@ -155,13 +156,13 @@ export function toFixAllAction(document: TextDocument, fix: LocatedFix, client: 
   return { title, kind: fixAllActionKind, command: { title, command: previewFixesCommand, arguments: [params] } };
 }
 
-export function toProtocolEdits(document: TextDocument, { edits }: Pick<LocatedFix, "edits">): TextEdit[] {
+export function toProtocolEdits(document: TextDocument, { edits }: Pick<FileFix, "edits">): TextEdit[] {
   return edits.map(({ range, newText }) => ({ range: toProtocolRange(document, range), newText }));
 }
 
 export function toCodeActionEdit(
   document: TextDocument,
-  fix: Pick<LocatedFix, "edits" | "version" | "otherFile" | "furtherFiles" | "fileOperations">,
+  fix: Pick<FileFix, "edits" | "version" | "otherFile" | "furtherFiles" | "fileOperations">,
   client: ClientAbilities,
 ): Pick<CodeAction, "edit"> {
   const { otherFile, furtherFiles = [], fileOperations } = fix;
@@ -187,7 +188,7 @@ function toResourceOperation({ path, renamedFrom }: FileOperation): CreateFile |
 }
 
 /** The document of a file that a fix edits, with the text that the edits apply to. */
-export function toEditedDocument({ uri, path, text }: NonNullable<LocatedFix["otherFile"]>): TextDocument {
+export function toEditedDocument({ uri, path, text }: NonNullable<FileFix["otherFile"]>): TextDocument {
   return TextDocument.create(uri ?? pathToFileURL(path).href, "yaml", 0, text);
 }
 

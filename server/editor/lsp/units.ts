@@ -2,6 +2,7 @@
 
 import { deserializePath } from "../../../shared/fieldpath/pathElement.ts";
 import { liveObjectsStaleNotification, statusNotification } from "../../../shared/messages.ts";
+import type { Finding } from "../../../shared/ownership/finding.ts";
 import { formatCount, toSanitizedLine } from "../../../shared/ownership/words.ts";
 import type { PreviewTarget } from "../../../shared/protocol/preview.ts";
 import {
@@ -23,8 +24,6 @@ import { listFindingsForEditor } from "../../unit/plan/listedFindings.ts";
 import { countActions, formatActionCounts } from "../../unit/plan/summary.ts";
 import { getViewFindingId, getViewObjectId, toFileLocation } from "../../unit/plan/viewIds.ts";
 import { buildLiveObjectResponse } from "../../unit/queries/liveObjectText.ts";
-import type { PlanFinding } from "../../unit/types/plan.ts";
-import type { ShownFinding } from "../../unit/types/session.ts";
 import type { Changes } from "../background/model.ts";
 import { describeHarmfulChanges } from "../queries/changeStatus.ts";
 import type { Session } from "../session/model.ts";
@@ -137,7 +136,7 @@ export function handleUnitViews(context: LspHandlerContext): void {
  * Builds a key to deduplicate findings. `scope` is the name of the rendered unit, since the finding may be shown in any of its files, or
  * the file's path if the file is applied as written.
  */
-function getFindingKey(finding: ShownFinding | PlanFinding, scope: string | undefined): string {
+function getFindingKey(finding: Finding, scope: string | undefined): string {
   return JSON.stringify([scope, finding.object && getViewObjectId(finding.object), getViewFindingId(finding)]);
 }
 

@@ -10,15 +10,15 @@ import { isDecidedByComparison } from "../../unit/plan/runUnit.ts";
 import type { QueryContext } from "../../unit/queries/context.ts";
 import { outlineFileUnits } from "../../unit/queries/plans.ts";
 import { listShownFindings } from "../../unit/queries/shownFindings.ts";
-import type { Plan, UnitFinding } from "../../unit/types/plan.ts";
-import type { ShownFinding } from "../../unit/types/session.ts";
+import type { FileFinding, UnitFinding } from "../../unit/types/findings.ts";
+import type { Plan } from "../../unit/types/plan.ts";
 
 /** A file with more objects than this waits for its whole overlay instead of being analyzed first. */
 const maxObjectsLoadedEarly = 10;
 
 const filesAlreadyQueried = new WeakSet<OpenFile>();
 
-export async function listDiagnostics(context: QueryContext, uri: string): Promise<readonly ShownFinding[]> {
+export async function listDiagnostics(context: QueryContext, uri: string): Promise<readonly FileFinding[]> {
   await context.waitUntilReadyWhileTyping();
   const file = (await loadFileObjectsEarly(context, uri)) ?? (await context.analyzeWithoutWaiting(uri, false));
   if (file === undefined) return [];

@@ -26,8 +26,9 @@ import { isRenderedPosition, type QueryContext } from "../../unit/queries/contex
 import { listFixesInScope } from "../../unit/queries/fixes.ts";
 import { listLeaveLinks } from "../../unit/queries/leaveFields.ts";
 import { outlineFileUnits } from "../../unit/queries/plans.ts";
+import type { FileFix } from "../../unit/types/findings.ts";
 import type { DryRunReport } from "../../unit/types/plan.ts";
-import type { LocatedFix, LocatedHover } from "../../unit/types/session.ts";
+import type { LocatedHover } from "../../unit/types/session.ts";
 import type { StandingFinder } from "../store/model.ts";
 import { findCoveringPlan } from "../store/standing.ts";
 
@@ -171,7 +172,7 @@ function buildObjectHover(
 }
 
 /** Selects the fixes that a hover offers as links. An export's link is found by its text, since a hover computes no fix for a whole file. */
-function selectHoverLinkFixes(fixes: readonly LocatedFix[]): LocatedHover["fixes"] {
+function selectHoverLinkFixes(fixes: readonly FileFix[]): LocatedHover["fixes"] {
   return fixes.flatMap(({ title, link }) => (link === undefined ? [] : [{ title: link === exportFixLink ? link : title, link }]));
 }
 

@@ -10,16 +10,9 @@ import type {
 } from "../../../shared/messages.ts";
 import type { FieldOwners } from "../../../shared/protocol/owners.ts";
 import type { DiscoveredRelease, ObjectKey } from "../../io/cluster/ports.ts";
+import type { FileFinding, FileFix } from "../../unit/types/findings.ts";
 import type { DryRunReport } from "../../unit/types/plan.ts";
-import type {
-  DryRunProposal,
-  LocatedFix,
-  LocatedHover,
-  LocatedLens,
-  ObjectQueries,
-  SessionHost,
-  ShownFinding,
-} from "../../unit/types/session.ts";
+import type { DryRunProposal, LocatedHover, LocatedLens, ObjectQueries, SessionHost } from "../../unit/types/session.ts";
 import type { RemoveUnownedFieldsOptions, UnownedFieldRemoval } from "../../unit/types/unowned.ts";
 import type { ChangesQueries } from "../background/model.ts";
 import type { StandingFinder } from "../store/model.ts";
@@ -35,19 +28,19 @@ export interface Session extends SessionHost, EditorQueries {
 
 /** Answers questions about open files, always for the latest text. Without `findStanding`, a file's own plans stand. */
 export interface EditorQueries extends ObjectQueries {
-  getDiagnostics(uri: string): Promise<readonly ShownFinding[]>;
+  getDiagnostics(uri: string): Promise<readonly FileFinding[]>;
   /** Returns the hover at an offset. Waits at most 250 ms for a live object that has not been read yet. */
   hoverAt(uri: string, offset: number, findStanding?: StandingFinder): Promise<LocatedHover | undefined>;
   /** The field managers of the lines in a range, at most one entry per line. */
   ownersIn(uri: string, range: Range): Promise<readonly LocatedFieldOwners[]>;
   /** The object that the text at an offset contributes to. */
   objectKeyAt(uri: string, offset: number): Promise<ObjectKey | undefined>;
-  fixesAt(uri: string, range: Range): Promise<readonly LocatedFix[]>;
+  fixesAt(uri: string, range: Range): Promise<readonly FileFix[]>;
   /**
    * Combines a file's safe fixes; undefined if there are none. `isExplicit`: invoked by the user rather than on
    * save.
    */
-  getFixAll(uri: string, isExplicit: boolean): Promise<LocatedFix | undefined>;
+  getFixAll(uri: string, isExplicit: boolean): Promise<FileFix | undefined>;
   /** Computes what the command "Remove Fields I Don't Own" would remove; undefined if the file is not open. */
   getUnownedFields(uri: string, options: RemoveUnownedFieldsOptions): Promise<UnownedFieldRemoval | undefined>;
   /** Validates the current text of a `.field-ownership.yaml`. Empty for other files. */

@@ -12,7 +12,8 @@ import { applyConflict } from "../../checks/rules/ownership/applyConflict.ts";
 import { countActions, formatActionCounts, isUnitFailure } from "../../unit/plan/summary.ts";
 import { describeObjectVerdict, getPlaceName, getUnitName } from "../../unit/plan/verdicts.ts";
 import { getViewFindingId, getViewObjectId, makeIdsUnique, toFileLocation } from "../../unit/plan/viewIds.ts";
-import type { Plan, PlannedFinding, PlannedFix, PlannedObject } from "../../unit/types/plan.ts";
+import type { ObjectFinding, PlanFinding, PlanFix } from "../../unit/types/findings.ts";
+import type { Plan, PlannedObject } from "../../unit/types/plan.ts";
 import { isComparedWithBase } from "./unitTree.ts";
 
 /** The number of diffs is limited, because each opens two documents. Further objects can be previewed one by one from the tree view. */
@@ -139,7 +140,7 @@ function reconcileWithDryRun(predictedText: string, { action, verdict, verified 
 }
 
 /** The diff comment for a finding. A conflict names only the managers, because the diff already shows the field and both values. */
-function formatFindingAsDiffComment(finding: PlannedFinding, { states }: PlannedObject): string {
+function formatFindingAsDiffComment(finding: ObjectFinding<PlanFinding>, { states }: PlannedObject): string {
   if (finding.code !== applyConflict.code || finding.managers.length === 0 || states?.after === undefined)
     return `${finding.severity === "error" ? "✖ Error:" : "⚠"} ${composeShortHeadline(finding)}`;
   return `✖ Conflict with ${formatList([...new Set(finding.managers.map((manager) => getManagerDisplayName(manager, states.names)))])}`;
@@ -178,7 +179,7 @@ const maxChoiceRowLength = 56;
  * Converts fixes to the choices shown in the preview. In a rendered unit an edit keeps its full title, which names the file and the other
  * overlays that it affects.
  */
-function toPreviewFixChoices(fixes: readonly PlannedFix[], isRenderedUnit: boolean): PreviewProblem["choices"] {
+function toPreviewFixChoices(fixes: readonly PlanFix[], isRenderedUnit: boolean): PreviewProblem["choices"] {
   const labels: string[] = [];
   return fixes.map(({ id, title: fullTitle, copies, drawback }) => {
     const title = toSanitizedLine(fullTitle);

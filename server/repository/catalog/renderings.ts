@@ -4,8 +4,8 @@ import type { HelmRelease } from "../../../shared/manifest/helmMetadata.ts";
 import type { HelmCapabilities } from "../../io/cluster/ports.ts";
 import type { FileRole } from "../../io/files/files.ts";
 import type { DeployerObject } from "../../io/files/index/gitOps.ts";
-import type { ApplyUnit, SourceLocation } from "../deployers/applyUnit.ts";
-import type { PreflightFinding } from "../deployers/preflight.ts";
+import type { ApplyUnit } from "../deployers/applyUnit.ts";
+import type { UnitFindingDraft } from "../deployers/unitRuleFinding.ts";
 import type { LookupRequest } from "../render/helm/lookups.ts";
 import type { Release } from "../render/helm/release.ts";
 import { readKustomizationTree } from "../render/kustomize/layers.ts";
@@ -67,7 +67,7 @@ export interface RenderedUnit {
   /** The objects that its deployer looked up, such as its source, by kind and name. The value is undefined if none was found. */
   readonly referencedObjects?: ReadonlyMap<string, Value | undefined>;
   /** What is wrong with the deployer object, judged by the whole rendering. */
-  readonly deployerFindings?: readonly (PreflightFinding & SourceLocation)[];
+  readonly deployerFindings?: readonly UnitFindingDraft[];
   /** Set if a source is a tag or commit of this repository, which edits in the working tree do not change. */
   readonly isPinned?: true;
   /** How many of the unit's objects `OpenFileUnitQueries.findUnitsConfiguredBy` removed from the rendering. */

@@ -11,7 +11,8 @@ import type { ChartIdentity } from "../render/model.ts";
 import type { NotCheckedReason } from "./applyUnit.ts";
 import type { UnitDiscovery } from "./discovery.ts";
 import type { FieldHandover, FieldOfObject, SettlingEdits } from "./fieldHandover.ts";
-import type { HookRequest, HookRun, PreflightFinding, PreflightRequest } from "./preflight.ts";
+import type { HookRequest, HookRun, PreflightRequest } from "./preflight.ts";
+import type { UnitRuleFinding } from "./unitRuleFinding.ts";
 import type { ApplyStep, Fate, StepFinding, UnitSteps } from "./unitRun.ts";
 
 export interface Deployer {
@@ -34,7 +35,7 @@ export interface Deployer {
   /** Set if a pending revision fails the next upgrade, so that the release's revisions must be read. */
   readonly failsOnPendingRelease?: true;
   /** The decide stage: what the tool checks or discards of a release as a whole, before it applies any object. */
-  preflight?(request: PreflightRequest): readonly PreflightFinding[];
+  preflight?(request: PreflightRequest): readonly UnitRuleFinding[];
   /** Absent if the tool applies an object with a hook annotation like any other. */
   readonly hooks?: HookHandling;
   /** The apply stage: when the unit is applied, relative to the others of a commit. */

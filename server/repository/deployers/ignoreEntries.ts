@@ -6,11 +6,11 @@ import { findBundledKind } from "../../../shared/schema/bundled.ts";
 import { unmatchedIgnoreRule } from "../../checks/rules/deployment/unmatchedIgnoreRule.ts";
 import { type LocatedValue, locateValue } from "../render/locatedValues.ts";
 import type { Rendering } from "../render/model.ts";
-import type { ApplyUnit, SourceLocation } from "./applyUnit.ts";
+import type { ApplyUnit } from "./applyUnit.ts";
 import { type ApplyRequest, type ControllerObject, describeController, type IgnoreList, identifyObject } from "./deployer.ts";
 import { maxFieldSelectors } from "./fieldSelectors.ts";
 import { itemsAt } from "./locatedFields.ts";
-import type { PreflightFinding } from "./preflight.ts";
+import type { UnitFindingDraft } from "./unitRuleFinding.ts";
 
 /** Names the controller object, with the lines of the entries that `matches` accepts: "Application shop, argo/shop.yaml:18". */
 export function describeEntrySource(
@@ -40,7 +40,7 @@ export function checkIgnoreEntries(
   located: LocatedValue,
   { deployer: controller, parent, declaredAt, source }: ApplyUnit,
   { objects, leftOut = [], mayBeIncomplete, files }: Rendering,
-): readonly (PreflightFinding & SourceLocation)[] {
+): readonly UnitFindingDraft[] {
   if (controller === undefined || objects.length === 0 || leftOut.length > 0 || mayBeIncomplete) return [];
   const requests = objects.map(({ value }): ApplyRequest => ({ controller, manifest: value, live: undefined }));
   const entries = listEntries(list, located);

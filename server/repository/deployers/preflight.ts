@@ -1,12 +1,10 @@
 /** The inputs and outputs of the `Deployer` stages that precede the objects of a release: `preflight` and `hooks`. */
 import type { Value } from "../../../shared/fieldpath/value.ts";
-import type { FindingStatement, Severity } from "../../../shared/ownership/finding.ts";
 import type { ApplyMethod, LiveLookupResult, LiveSource } from "../../../shared/ownership/snapshot.ts";
-import type { UnitRule } from "../../checks/rules/rule.ts";
 import type { ObjectKey, ReleaseRevision } from "../../io/cluster/ports.ts";
 import type { Release } from "../render/helm/release.ts";
 import type { Rendering } from "../render/model.ts";
-import type { SourceLocation } from "./applyUnit.ts";
+import type { UnitRuleFinding } from "./unitRuleFinding.ts";
 
 export interface PreflightRequest {
   readonly release: Release;
@@ -43,12 +41,6 @@ export interface SkippedCrd {
   readonly live: LiveLookupResult;
 }
 
-/** Without a location, the finding is reported where the unit is declared. */
-export interface PreflightFinding extends FindingStatement, Partial<SourceLocation> {
-  readonly rule: UnitRule;
-  readonly severity?: Severity;
-}
-
 export interface HookRequest {
   readonly key: ObjectKey;
   readonly manifest: Value;
@@ -60,5 +52,5 @@ export interface HookRequest {
 
 export interface HookRun {
   readonly action: "create" | "update" | "replace" | "delete" | "fail";
-  readonly finding?: PreflightFinding;
+  readonly finding?: UnitRuleFinding;
 }

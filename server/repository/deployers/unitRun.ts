@@ -3,7 +3,7 @@
 import type { Value } from "../../../shared/fieldpath/value.ts";
 import type { ComparisonError } from "../../../shared/ownership/comparison/comparisonError.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";
-import type { PreflightFinding } from "./preflight.ts";
+import type { UnitRuleFinding } from "./unitRuleFinding.ts";
 
 /** What the decide stage needs to know of one manifest. */
 export interface ComparisonFacts {
@@ -89,7 +89,7 @@ export type Fate =
   /** The apply fails unless the unit `by` has deleted the live object by then. */
   | { readonly when: "unknown"; readonly cause: "fails-while-live"; readonly by: string };
 
-export type StepFinding = PreflightFinding & { readonly step?: ApplyStep };
+export type StepFinding = UnitRuleFinding & { readonly step?: ApplyStep };
 
 export function isChange({ action }: Pick<ApplyStep, "action">): boolean {
   return ["create", "update", "replace", "delete", "fail"].includes(action);

@@ -2,7 +2,7 @@
 import { type Range, rangesTouch } from "../../../shared/manifest/model.ts";
 import { compareByDrawback } from "../../checks/fixes/drawbacks.ts";
 import type { OpenFile } from "../openFiles/openFile.ts";
-import type { LocatedFinding, LocatedFix } from "../types/session.ts";
+import type { FileFinding, FileFix, ObjectFinding } from "../types/findings.ts";
 
 /**
  * Adds a copy action for each command of the findings in `range`, unless one of `fixes` copies that command already. A command that must
@@ -10,23 +10,23 @@ import type { LocatedFinding, LocatedFix } from "../types/session.ts";
  * share one clipboard.
  */
 export function addCopyCommandFixes(
-  fixes: readonly LocatedFix[],
-  findings: readonly LocatedFinding[],
-  listAllFindings: () => readonly LocatedFinding[],
+  fixes: readonly FileFix[],
+  findings: readonly ObjectFinding<FileFinding>[],
+  listAllFindings: () => readonly ObjectFinding<FileFinding>[],
   { parts, version }: OpenFile,
   range: Range,
-): readonly LocatedFix[] {
+): readonly FileFix[] {
   // A command for a half-typed text may not be the one for the finished text.
   if (parts.some(({ lastValidParse }) => lastValidParse != null)) return fixes;
   const copiedLines = new Set(fixes.map(({ copies }) => copies));
-  const copyFixes = findings.flatMap((finding): readonly LocatedFix[] => {
+  const copyFixes = findings.flatMap((finding): readonly FileFix[] => {
     const { command } = finding;
     if (command === undefined || !rangesTouch(finding.range, range) || copiedLines.has(command.line)) return [];
     copiedLines.add(command.line);
     const title = `Copy command to ${command.purpose}`;
     return [{ id: "copy-command", title, preferred: false, findings: [finding], edits: [], copies: command.line, version }];
   });
-  const runsFirst = ({ id, findings: [finding] }: LocatedFix): boolean => id === "copy-command" && finding?.command?.runsFirst === true;
+  const runsFirst = ({ id, findings: [finding] }: FileFix): boolean => id === "copy-command" && finding?.command?.runsFirst === true;
   const menu = [...fixes, ...copyFixes].sort((a, b) => Number(runsFirst(b)) - Number(runsFirst(a)) || compareByDrawback(a, b));
   return menu.map((fix) =>
     fix.copies !== undefined && (fix.edits.length > 0 || runsFirst(fix))
@@ -36,7 +36,7 @@ export function addCopyCommandFixes(
 }
 
 /** Joins new commands with those that earlier edits still need, which the new ones would replace on the clipboard. */
-export function joinCommandsToRunFirst(lines: readonly string[], findings: readonly Pick<LocatedFinding, "command">[]): string {
+export function joinCommandsToRunFirst(lines: readonly string[], findings: readonly Pick<ObjectFinding<FileFinding>, "command">[]): string {
   const earlierLines = findings.flatMap(({ command }) => (command?.runsFirst ? command.line : []));
   const otherLines = lines.filter((line) => !earlierLines.includes(line));
   return [...new Set([...earlierLines.filter((earlier) => !otherLines.some((line) => line.includes(earlier))), ...otherLines])].join(

@@ -13,7 +13,7 @@ import { listSimulatedFixes } from "../../checks/fixes/fixes.ts";
 import { simulateEdits } from "../../checks/fixes/simulate.ts";
 import { LRUCache } from "../../io/caching/lruCache.ts";
 import type { OpenFile, YamlDocument } from "../openFiles/openFile.ts";
-import type { LocatedFinding, LocatedFix } from "../types/session.ts";
+import type { FileFinding, FileFix, ObjectFinding } from "../types/findings.ts";
 import type { FileAnalyzer } from "./analysis.ts";
 import { listObjects } from "./fileObjects.ts";
 import { indexFindings, locateDocumentFindings, locateFix } from "./locations.ts";
@@ -41,8 +41,8 @@ export function listFixesInRange(
   range: Range,
   savedSource: SavedFile["source"] | undefined,
   listFixOffers: typeof listSimulatedFixes = listSimulatedFixes,
-): readonly LocatedFix[] {
-  const fixesByKey = new Map<string, LocatedFix>();
+): readonly FileFix[] {
+  const fixesByKey = new Map<string, FileFix>();
   const documentAnalyses = analysis.getFileAnalysis(file);
   const getSavedFile = memoize((_: OpenFile) => describeFileForCommand(analysis, file, savedSource));
   const listConflictSnapshots = (): readonly Snapshot[] =>
@@ -68,7 +68,7 @@ export function listFixesInRange(
 }
 
 /** Returns a file's safe fixes, grouped by document. */
-export function listSafeFixes(analysis: FileAnalyzer, file: OpenFile, isExplicit: boolean): readonly LocatedFix[] {
+export function listSafeFixes(analysis: FileAnalyzer, file: OpenFile, isExplicit: boolean): readonly FileFix[] {
   const documentAnalyses = analysis.getFileAnalysis(file);
   return file.parts.flatMap(
     (document, index) =>
@@ -81,9 +81,9 @@ export function findSafeFix(
   analysis: FileAnalyzer,
   file: OpenFile,
   documentIndex: number,
-  findings: readonly LocatedFinding[],
+  findings: readonly ObjectFinding<FileFinding>[],
   isExplicit: boolean,
-): LocatedFix | undefined {
+): FileFix | undefined {
   const yamlDocument = file.parts[documentIndex];
   if (yamlDocument === undefined || findings.length === 0) return undefined;
   const fix = fixAll(listFixTargets(analysis, file, yamlDocument, findings), isExplicit);
@@ -91,7 +91,7 @@ export function findSafeFix(
 }
 
 /** Merges fixes into one; undefined if there are none. */
-export function mergeFixes(fixes: readonly LocatedFix[]): LocatedFix | undefined {
+export function mergeFixes(fixes: readonly FileFix[]): FileFix | undefined {
   const [firstFix] = fixes;
   // One fix can resolve several findings, and is then proposed by each of them.
   const findings = [...new Set(fixes.flatMap((fix) => fix.findings))];
@@ -103,7 +103,7 @@ function listFixTargets(
   analysis: FileAnalyzer,
   file: OpenFile,
   document: YamlDocument,
-  findings: readonly LocatedFinding[],
+  findings: readonly ObjectFinding<FileFinding>[],
 ): readonly FindingToFix[] {
   // Never edit an unfinished document or compute edits from it.
   if (document.lastValidParse != null) return [];

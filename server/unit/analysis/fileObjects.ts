@@ -2,7 +2,7 @@
 
 import { containsOffset } from "../../../shared/manifest/model.ts";
 import { findDocumentAt, type LocatedObject, type OpenFile } from "../openFiles/openFile.ts";
-import type { LocatedFinding } from "../types/session.ts";
+import type { FileFinding, ObjectFinding } from "../types/findings.ts";
 import type { FileAnalyzer } from "./analysis.ts";
 import { locateDocumentFindings } from "./locations.ts";
 
@@ -18,7 +18,7 @@ export function findObjectAt(analysis: FileAnalyzer, file: OpenFile, offset: num
   return objects.length === 1 ? objects[0] : objects.find(({ range }) => containsOffset(range, offset - document.start));
 }
 
-export function listObjectFindings(analysis: FileAnalyzer, file: OpenFile): readonly LocatedFinding[] {
+export function listObjectFindings(analysis: FileAnalyzer, file: OpenFile): readonly ObjectFinding<FileFinding>[] {
   const documentAnalyses = analysis.getFileAnalysis(file);
   return file.parts.flatMap((document, index) => locateDocumentFindings(documentAnalyses[index], document, index));
 }

@@ -4,7 +4,7 @@ import { type Range, shiftEdits, shiftRange } from "../../../shared/manifest/mod
 import type { OfferedFix } from "../../checks/fixes/fix.ts";
 import type { OpenFile, YamlDocument } from "../openFiles/openFile.ts";
 import { mapRangeToCurrentText } from "../openFiles/unfinished.ts";
-import type { LocatedFinding, LocatedFix, RelatedLocation } from "../types/session.ts";
+import type { FileFinding, FileFix, ObjectFinding, RelatedLocation } from "../types/findings.ts";
 import type { DocumentAnalysis } from "./analysis.ts";
 import type { ObjectLocation } from "./applySet.ts";
 
@@ -13,7 +13,7 @@ export function locateDocumentFindings(
   analysis: DocumentAnalysis | undefined,
   document: YamlDocument,
   index: number,
-): readonly LocatedFinding[] {
+): readonly ObjectFinding<FileFinding>[] {
   const toFileRange = (range: Range): Range => shiftRange(mapRangeToCurrentText(document.lastValidParse, range), document.start);
   return (analysis?.findings ?? []).flatMap(({ finding, objectIndex, firstOccurrence: first }) => {
     const objectKey = document.summary?.objects[objectIndex]?.key;
@@ -34,7 +34,7 @@ function locateFirstLine({ document, objectIndex }: ObjectLocation): Range {
 }
 
 /** Indexes a document's findings by the key that fixes use to refer to them. */
-export function indexFindings(findings: readonly LocatedFinding[]): ReadonlyMap<string, LocatedFinding> {
+export function indexFindings(findings: readonly ObjectFinding<FileFinding>[]): ReadonlyMap<string, ObjectFinding<FileFinding>> {
   return new Map(findings.map((finding) => [getFindingKey(finding), finding]));
 }
 
@@ -43,8 +43,8 @@ export function locateFix(
   file: OpenFile,
   document: YamlDocument,
   offer: OfferedFix,
-  findingsByKey: ReadonlyMap<string, LocatedFinding>,
-): LocatedFix {
+  findingsByKey: ReadonlyMap<string, ObjectFinding<FileFinding>>,
+): FileFix {
   const findings = offer.resolves.flatMap(
     ({ snapshot, code, path }) =>
       findingsByKey.get(getFindingKey({ item: snapshot.document.objects.indexOf(snapshot.object), code, path })) ?? [],
@@ -64,6 +64,6 @@ export function locateFix(
   };
 }
 
-function getFindingKey({ item, code, path }: Pick<LocatedFinding, "item" | "code" | "path">): string {
+function getFindingKey({ item, code, path }: Pick<ObjectFinding<FileFinding>, "item" | "code" | "path">): string {
   return `${item} ${code} ${printPath(path)}`;
 }

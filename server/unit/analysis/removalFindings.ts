@@ -22,7 +22,8 @@ import { plansHooks } from "../../repository/render/helm/hooks.ts";
 import { readObjectKey } from "../liveState/liveStore.ts";
 import type { DocumentCache } from "../openFiles/documentCache.ts";
 import type { OpenFile } from "../openFiles/openFile.ts";
-import type { LocatedFinding, LocatedHover } from "../types/session.ts";
+import type { FileFinding, ObjectFinding } from "../types/findings.ts";
+import type { LocatedHover } from "../types/session.ts";
 import { findChartOfLiveObject, type IncludedChart, listIncludedCharts, locateChartLine, toSourceLocation } from "./chartLines.ts";
 
 interface RemovalLocation {
@@ -69,9 +70,9 @@ export interface RenderedUnitSummary {
  */
 export interface RemovalFindings {
   /** Lists the removal findings to show in `file`. A replaced object is left out: the rule reports it on the object that replaces it. */
-  listFindingsIn(file: OpenFile, appliedFile: OpenFile): readonly LocatedFinding[];
+  listFindingsIn(file: OpenFile, appliedFile: OpenFile): readonly ObjectFinding<FileFinding>[];
   /** Lists the findings that belong in `originPath` and that `listFindingsIn` omits for `file`, relocated to the top of `file`. */
-  listRelocatedFindings(originPath: string, file: OpenFile, appliedFile: OpenFile): readonly LocatedFinding[];
+  listRelocatedFindings(originPath: string, file: OpenFile, appliedFile: OpenFile): readonly ObjectFinding<FileFinding>[];
   hoverAt(file: OpenFile, appliedFile: OpenFile, offset: number): LocatedHover | undefined;
   /** A sentence on the objects that the apply deletes, if there are any. */
   describeDeletions(appliedFile: OpenFile): string | undefined;
@@ -145,7 +146,7 @@ export function createRemovalFindings(
     return ["kustomization", "values", "template"].includes(file.role.kind) || countMatches(documentsAtOpen) > countMatches(file.parts);
   }
 
-  function listFindingsIn(file: OpenFile, appliedFile: OpenFile): readonly LocatedFinding[] {
+  function listFindingsIn(file: OpenFile, appliedFile: OpenFile): readonly ObjectFinding<FileFinding>[] {
     const belongsInFile = (removal: RemovedObject): boolean =>
       removal.successor === undefined
         ? removal.file === file.path || mayBeRemovedByEditIn(file, removal)
@@ -174,7 +175,7 @@ export function createRemovalFindings(
 }
 
 /** Creates the finding for a removal, located in `file`. Returns undefined if the user has suppressed it. */
-export function createRemovalFinding(file: OpenFile, removal: RemovedObject): LocatedFinding | undefined {
+export function createRemovalFinding(file: OpenFile, removal: RemovedObject): ObjectFinding<FileFinding> | undefined {
   const finding = createFindingUnlessSuppressed(file, removesObject, {
     ...describePrunedObjects([removal], removal.source),
     range: (removal.file === file.path ? removal.range : undefined) ?? locateFileAnchorKey(file),

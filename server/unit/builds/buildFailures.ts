@@ -7,8 +7,8 @@ import type { RenderedUnit } from "../../repository/catalog/renderings.ts";
 import type { ApplyUnit, SourceLocation } from "../../repository/deployers/applyUnit.ts";
 import type { UnitDecision } from "../../repository/deployers/deployer.ts";
 import { getToolProfile } from "../../repository/deployers/tools.ts";
+import type { UnitFindingDraft } from "../../repository/deployers/unitRuleFinding.ts";
 import type { RenderProblem } from "../../repository/render/model.ts";
-import type { UnitFindingDraft } from "../types/plan.ts";
 
 export function listRenderProblems({ rendering }: RenderedUnit): readonly RenderProblem[] {
   return [rendering.refusal ?? [], rendering.leftOut ?? []].flat();

@@ -31,15 +31,13 @@ import { getToolProfile } from "../../repository/deployers/tools.ts";
 import type { FieldSource, RenderedObject } from "../../repository/render/model.ts";
 import type { UnitBuild } from "./builds.ts";
 
-type ChartFinding = Pick<Finding, "code" | "path" | "removalResult" | "severity" | "managers" | "command" | "advice" | "verdict">;
-
 /** A finding of a rendered object, with the source of its field. */
 interface TracedFinding {
   readonly build: UnitBuild;
   readonly object: RenderedObject;
   readonly source: FieldSource;
   readonly snapshot: Snapshot;
-  readonly finding: ChartFinding;
+  readonly finding: Finding;
 }
 
 /** The rules that only tell a chart's author how to write it, unless the apply fails or other managers are affected. */
@@ -127,7 +125,7 @@ function isSetByRemoteOrPackedChart({ build: { release, rendering }, object: { s
 }
 
 /** Names the object, which the chart's line does not show, and attributes the applied value to the chart. */
-function describeChartConflict(snapshot: Snapshot, { code }: ChartFinding, conflict: FieldConflict): string | undefined {
+function describeChartConflict(snapshot: Snapshot, { code }: Finding, conflict: FieldConflict): string | undefined {
   const { path, live, sent, managers } = conflict;
   // The rule's own detail says more about these than two values can.
   if (live === undefined || sent === undefined || compareCollections(live, sent) !== undefined) return undefined;

@@ -8,9 +8,10 @@ import { type DeployerConfig, startsNothing } from "../../repository/deployers/d
 import { findLastHelmApplyMethod } from "../../repository/deployers/helm/command.ts";
 import type { LiveReleaseObject } from "../../repository/deployers/preflight.ts";
 import { findDeployer } from "../../repository/deployers/registry.ts";
+import type { UnitFindingDraft } from "../../repository/deployers/unitRuleFinding.ts";
 import type { SnapshotDependencies } from "../analysis/snapshots.ts";
 import type { OpenFile } from "../openFiles/openFile.ts";
-import type { Gap, UnitFindingDraft } from "../types/plan.ts";
+import type { Gap } from "../types/plan.ts";
 import type { UnitBuild, UnitBuilds } from "./builds.ts";
 import { listChartCrds, listSkippedChartCrds } from "./chartCrds.ts";
 

@@ -7,9 +7,9 @@ import { startsNothing } from "../../repository/deployers/deployer.ts";
 import { findLastHelmApplyMethod } from "../../repository/deployers/helm/command.ts";
 import type { HookRun } from "../../repository/deployers/preflight.ts";
 import { findDeployer } from "../../repository/deployers/registry.ts";
+import type { UnitFindingDraft } from "../../repository/deployers/unitRuleFinding.ts";
 import { isHook } from "../analysis/hooks.ts";
 import type { SessionSources } from "../liveState/sources.ts";
-import type { UnitFindingDraft } from "../types/plan.ts";
 import type { UnitBuild } from "./builds.ts";
 import { locateObjectSource } from "./sourceLocations.ts";
 

@@ -18,20 +18,20 @@ import { locateDocumentFindings } from "../analysis/locations.ts";
 import { locateFileAnchorKey } from "../analysis/removalFindings.ts";
 import type { DocumentCache } from "../openFiles/documentCache.ts";
 import { findDocumentAt, type OpenFile, type YamlDocument } from "../openFiles/openFile.ts";
-import type { PlannedFinding } from "../types/plan.ts";
-import type { LocatedFinding, LocatedLens, RelatedLocation } from "../types/session.ts";
+import type { FileFinding, ObjectFinding, PlanFinding, RelatedLocation } from "../types/findings.ts";
+import type { LocatedLens } from "../types/session.ts";
 import type { UnitBuild } from "./builds.ts";
 import { describeHowToPatchChart, isChartNoise, isHardCodedInChart, rewordChartFinding } from "./chartFindings.ts";
 
 /** Returns the build's findings that originate in this file. */
-export function listFindingsFromFile(analysis: FileAnalyzer, build: UnitBuild, file: OpenFile): readonly LocatedFinding[] {
+export function listFindingsFromFile(analysis: FileAnalyzer, build: UnitBuild, file: OpenFile): readonly ObjectFinding<FileFinding>[] {
   return pairFindingsWithSources(analysis, build, file).map(({ sourceFinding }) => sourceFinding);
 }
 
 /** A finding located both in the rendered text and in the source file. */
 interface SourceMappedFinding {
-  readonly renderedFinding: LocatedFinding;
-  readonly sourceFinding: LocatedFinding;
+  readonly renderedFinding: ObjectFinding<FileFinding>;
+  readonly sourceFinding: ObjectFinding<FileFinding>;
 }
 
 export function pairFindingsWithSources(analysis: FileAnalyzer, build: UnitBuild, file: OpenFile): readonly SourceMappedFinding[] {
@@ -83,7 +83,10 @@ export function listChartLineNotes(build: UnitBuild): readonly RelatedLocation[]
   return chartLine === undefined ? [] : [toLocatedNote(build, { ...chartLine, message: "the chart decides this, and is set here" })];
 }
 
-function toLocatedNote({ findOpenFileUri, rendering }: UnitBuild, { file, ...note }: PlannedFinding["related"][number]): RelatedLocation {
+function toLocatedNote(
+  { findOpenFileUri, rendering }: UnitBuild,
+  { file, ...note }: ObjectFinding<PlanFinding>["related"][number],
+): RelatedLocation {
   const uri = findOpenFileUri(file);
   if (uri !== undefined) return { ...note, uri };
   const positionAt = (offset: number) => createLineIndex(rendering.files.get(file) ?? "").positionAt(offset);
@@ -94,7 +97,11 @@ function toLocatedNote({ findOpenFileUri, rendering }: UnitBuild, { file, ...not
  * Maps a finding from the rendered text to the user's files. A finding without a source is shown where the unit is declared. Undefined if
  * it concerns only the author of a remote or packed chart.
  */
-export function mapFindingToSource(analysis: FileAnalyzer, build: UnitBuild, finding: LocatedFinding): PlannedFinding | undefined {
+export function mapFindingToSource(
+  analysis: FileAnalyzer,
+  build: UnitBuild,
+  finding: ObjectFinding<FileFinding>,
+): ObjectFinding<PlanFinding> | undefined {
   const valuesError = finding.code === invalidValues.code ? build.rendering.errors?.[finding.ordinal] : undefined;
   if (valuesError !== undefined)
     return { ...rewordFinding(finding, { unitName: build.name }), file: valuesError.file, range: valuesError.range, related: [] };

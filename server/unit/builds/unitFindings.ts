@@ -3,8 +3,9 @@
 import type { Snapshot } from "../../../shared/ownership/snapshot.ts";
 import { createFindingUnlessSuppressed } from "../../checks/rules/check.ts";
 import { readDeployerConfig } from "../../repository/deployers/deployedBy.ts";
+import type { UnitFindingDraft } from "../../repository/deployers/unitRuleFinding.ts";
 import type { SnapshotDependencies } from "../analysis/snapshots.ts";
-import type { UnitFinding, UnitFindingDraft } from "../types/plan.ts";
+import type { UnitFinding } from "../types/findings.ts";
 import { listBuildFailures } from "./buildFailures.ts";
 import type { UnitBuild } from "./builds.ts";
 import { withClusterProblems } from "./clusterProblems.ts";

@@ -14,11 +14,11 @@ import { deployers } from "../../repository/deployers/registry.ts";
 import { getToolProfile } from "../../repository/deployers/tools.ts";
 import { type LiveObjectStore, readObjectKey } from "../liveState/liveStore.ts";
 import type { LiveObjectListCache } from "../liveState/objectLists.ts";
-import type { PlannedFinding } from "../types/plan.ts";
+import type { ObjectFinding, PlanFinding } from "../types/findings.ts";
 import { createFindingAt, type LinkedObject } from "./linkedObjects.ts";
 
 export interface Collision {
-  readonly finding: PlannedFinding;
+  readonly finding: ObjectFinding<PlanFinding>;
   /** Undefined if the plan does not list the predecessor. */
   readonly predecessor: LinkedObject | undefined;
 }

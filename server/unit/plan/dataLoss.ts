@@ -5,7 +5,8 @@ import type { ObjectName } from "../../../shared/ownership/finding.ts";
 import { formatObjectKey } from "../../../shared/ownership/words.ts";
 import { reinstallsRelease } from "../../checks/rules/removals/reinstallsRelease.ts";
 import { removesObject } from "../../checks/rules/removals/removesObject.ts";
-import type { Plan, PlanFinding } from "../types/plan.ts";
+import type { PlanFinding } from "../types/findings.ts";
+import type { Plan } from "../types/plan.ts";
 import { getStoredKey, listFindings } from "./summary.ts";
 
 export function losesData({ verdict, severity }: Pick<PlanFinding, "verdict" | "severity">): boolean {

@@ -7,8 +7,8 @@ import { getUpToDateLiveObject } from "../../../shared/ownership/snapshot.ts";
 import { brokenReference, consequenceByUser, describeTarget } from "../../checks/rules/deployment/references.ts";
 import type { ApplySequence } from "../../repository/deployers/applySequence.ts";
 import type { LiveObjectStore } from "../liveState/liveStore.ts";
+import type { ObjectFinding, PlanFinding } from "../types/findings.ts";
 import type { LinkedReference, UnitLinks } from "../types/links.ts";
-import type { PlannedFinding } from "../types/plan.ts";
 import { createFindingAt, type LinkedObject } from "./linkedObjects.ts";
 import { fetchOnce, getReferentId, satisfies } from "./unitLinks.ts";
 
@@ -18,7 +18,7 @@ export async function findEarlyReferences(
   getSequence: () => ApplySequence | undefined,
   live: LiveObjectStore,
   unitName: string,
-): Promise<readonly PlannedFinding[]> {
+): Promise<readonly ObjectFinding<PlanFinding>[]> {
   const providersById = groupByEachKey(objects, ({ planned }) => links.objects.get(planned.object)?.offers.map(getReferentId) ?? []);
   const isFirstApply = objects.every(({ isAbsent }) => isAbsent);
 
@@ -31,7 +31,7 @@ export async function findEarlyReferences(
     return answer.state === "absent" || listOffers(getUpToDateLiveObject(answer) ?? null).some((offer) => !satisfies(offer, reference));
   }
 
-  async function check({ planned, getStep }: LinkedObject, reference: LinkedReference): Promise<PlannedFinding | undefined> {
+  async function check({ planned, getStep }: LinkedObject, reference: LinkedReference): Promise<ObjectFinding<PlanFinding> | undefined> {
     const [provider, otherProvider] = providersById.get(getReferentId(reference)) ?? [];
     const isProvided = provider && links.objects.get(provider.planned.object)?.offers.some((offer) => satisfies(offer, reference));
     if (!reference.isNew || reference.user !== "pod" || !isProvided || otherProvider || provider.planned.action === "unchanged") return;

@@ -6,7 +6,8 @@ import { formatCount, formatList, formatObjectKey } from "../../../shared/owners
 import { recreatesObject } from "../../checks/rules/removals/recreatesObject.ts";
 import { reinstallsRelease } from "../../checks/rules/removals/reinstallsRelease.ts";
 import { removesObject } from "../../checks/rules/removals/removesObject.ts";
-import type { Plan, PlannedFinding } from "../types/plan.ts";
+import type { ObjectFinding, PlanFinding } from "../types/findings.ts";
+import type { Plan } from "../types/plan.ts";
 import { findRestatedLosses, getSubject, isCertainLoss, listLostObjects, losesData } from "./dataLoss.ts";
 
 /** The terminal groups repeated findings by itself. The editor prints related information in the hover, which must stay short. */
@@ -17,7 +18,7 @@ type Output = "editor" | "annotations" | "terminal";
  * the same of several objects of a unit. The others become its related information.
  */
 export function foldProblems(plans: readonly Plan[], output: Output = "editor"): readonly Plan[] {
-  function getCauseKey(finding: PlannedFinding): unknown {
+  function getCauseKey(finding: ObjectFinding<PlanFinding>): unknown {
     const { code, severity, file, range, detail, isDeferred, managers, unitName, verdict } = finding;
     const place = [severity, file, range.start, isDeferred].join("\n");
     if (isDeletion(finding)) return `${place} ${verdict === "keeps"}`;
@@ -30,7 +31,7 @@ export function foldProblems(plans: readonly Plan[], output: Output = "editor"):
   if (groups.length === findings.length) return plans;
   const othersByFirst = new Map(groups.map(([first, ...others]) => [first, others]));
   return plans.map((plan) => {
-    function toProblems(finding: PlannedFinding): readonly PlannedFinding[] {
+    function toProblems(finding: ObjectFinding<PlanFinding>): readonly ObjectFinding<PlanFinding>[] {
       const others = othersByFirst.get(finding);
       if (others === undefined) return [];
       if (others.length === 0) return [finding];
@@ -40,23 +41,23 @@ export function foldProblems(plans: readonly Plan[], output: Output = "editor"):
   });
 }
 
-function isDeletion(finding: PlannedFinding): boolean {
+function isDeletion(finding: ObjectFinding<PlanFinding>): boolean {
   const { code } = finding;
   return code === removesObject.code || code === reinstallsRelease.code || (code === recreatesObject.code && losesData(finding));
 }
 
-function rankLoss({ verdict, dataLoss }: PlannedFinding): number {
+function rankLoss({ verdict, dataLoss }: ObjectFinding<PlanFinding>): number {
   return Number(dataLoss === true) + Number(verdict === "losesData");
 }
 
 /** The message names only objects that lose data. What is merely deleted with them is related information. */
 function foldLoss(
-  first: PlannedFinding,
-  others: readonly PlannedFinding[],
+  first: ObjectFinding<PlanFinding>,
+  others: readonly ObjectFinding<PlanFinding>[],
   plans: readonly Plan[],
   plan: Plan,
   output: Output,
-): PlannedFinding {
+): ObjectFinding<PlanFinding> {
   const [otherLosses, deletions] = [others.filter(losesData), others.filter((other) => !losesData(other))];
   const lostObjects = listLostObjects(plans, [first, ...otherLosses]);
   const namedObjects = new Set(listLostObjects(plans, [first]).map(formatObjectKey));
@@ -74,16 +75,20 @@ function foldLoss(
 }
 
 function summarizeDeletions(
-  { file, range }: PlannedFinding,
-  deletions: readonly PlannedFinding[],
+  { file, range }: ObjectFinding<PlanFinding>,
+  deletions: readonly ObjectFinding<PlanFinding>[],
   plans: readonly Plan[],
-): PlannedFinding["related"] {
+): ObjectFinding<PlanFinding>["related"] {
   const names = listLostObjects(plans, deletions).map(formatObjectKey);
   const verb = deletions.every(({ verdict }) => verdict === "changes") ? "also deletes" : "may also delete";
   return names.length === 0 ? [] : [{ file, range, message: `it ${verb} ${formatList(names)}` }];
 }
 
-function foldOthers(first: PlannedFinding, others: readonly PlannedFinding[], plan: Plan): PlannedFinding {
+function foldOthers(
+  first: ObjectFinding<PlanFinding>,
+  others: readonly ObjectFinding<PlanFinding>[],
+  plan: Plan,
+): ObjectFinding<PlanFinding> {
   // A reinstall is about the objects of its release, so its HelmRelease is not one more.
   const count = others.filter(({ code }) => code !== reinstallsRelease.code).length;
   const notes = [...(first.notes ?? []), ...(count === 0 ? [] : [`It also affects ${formatCount(count, "more object")}`])];
@@ -91,7 +96,11 @@ function foldOthers(first: PlannedFinding, others: readonly PlannedFinding[], pl
 }
 
 /** `plan` is that of `first`, which can show a place only in its own files. */
-function toRelated(first: PlannedFinding, other: PlannedFinding, { texts }: Plan): PlannedFinding["related"][number] {
+function toRelated(
+  first: ObjectFinding<PlanFinding>,
+  other: ObjectFinding<PlanFinding>,
+  { texts }: Plan,
+): ObjectFinding<PlanFinding>["related"][number] {
   const { file, range } = other.related.findLast((note) => texts.files.includes(note.file)) ?? other;
   const unitSuffix = other.unitName === undefined || other.unitName === first.unitName ? "" : ` of ${other.unitName}`;
   const name = formatObjectKey(getSubject(other) ?? other.object) + unitSuffix;

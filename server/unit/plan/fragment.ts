@@ -6,8 +6,8 @@ import type { FileAnalyzer } from "../analysis/analysis.ts";
 import type { SnapshotDependencies } from "../analysis/snapshots.ts";
 import type { UnitBuild } from "../builds/builds.ts";
 import type { LocatedObject, OpenFile } from "../openFiles/openFile.ts";
-import type { DryRunReport, Plan, PlannedFix, PredictedUnit } from "../types/plan.ts";
-import type { LocatedFix } from "../types/session.ts";
+import type { FileFix, PlanFix } from "../types/findings.ts";
+import type { DryRunReport, Plan, PredictedUnit } from "../types/plan.ts";
 import { createSourceTexts } from "./sourceTexts.ts";
 
 export interface PlanFragment extends Partial<Pick<Plan, "objects" | "findings" | "gaps" | "leftOut" | "warnings" | "rewrites" | "notes">> {
@@ -22,7 +22,7 @@ export interface PlanContext {
   /** Returns the open file with this path and text, or else creates a detached file that is not part of the session. */
   fileAt(path: string, text: string): OpenFile;
   /** The quick fixes in a range of a file; `build`: the rendered unit that the file is an input of. */
-  fixesAt(file: OpenFile, range: Range, build?: UnitBuild): readonly LocatedFix[];
+  fixesAt(file: OpenFile, range: Range, build?: UnitBuild): readonly FileFix[];
   getDryRun(object: LocatedObject): DryRunReport | undefined;
 }
 
@@ -49,7 +49,7 @@ export function getPlanFileName({ path, uri }: Pick<OpenFile, "path" | "uri">): 
 }
 
 /** Selects the fixes for the finding with this `code` from all fixes at its range, since other findings may share that range. */
-export function selectFixesForFinding(fixes: readonly LocatedFix[], code: string, file: string): readonly PlannedFix[] {
+export function selectFixesForFinding(fixes: readonly FileFix[], code: string, file: string): readonly PlanFix[] {
   return fixes
     .filter(({ findings }) => findings.length === 0 || findings.some((finding) => finding.code === code))
     .map(({ findings: _findings, version: _version, otherFile, ...fix }) => ({ ...fix, file: otherFile?.path ?? file }));

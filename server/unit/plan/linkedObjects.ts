@@ -13,8 +13,9 @@ import type { ObjectKey } from "../../io/cluster/ports.ts";
 import type { SequenceStep } from "../../repository/deployers/applySequence.ts";
 import type { UnitBuild } from "../builds/builds.ts";
 import type { LocatedObject, OpenFile } from "../openFiles/openFile.ts";
+import type { ObjectFinding, PlanFinding } from "../types/findings.ts";
 import type { FieldSite } from "../types/links.ts";
-import type { PlannedFinding, PlannedObject, RuleSettings } from "../types/plan.ts";
+import type { PlannedObject, RuleSettings } from "../types/plan.ts";
 import { getPlanFileName, type PlanContext } from "./fragment.ts";
 import { predictBeforeAfterStates } from "./states.ts";
 
@@ -110,7 +111,7 @@ export function createFindingAt(
   rule: UnitRule,
   object: ObjectKey,
   statement: FindingStatement & { readonly severity?: Severity },
-): PlannedFinding | undefined {
+): ObjectFinding<PlanFinding> | undefined {
   const finding = createFindingUnlessSuppressed(config, rule, { ...statement, path, range });
   return finding && { ...finding, file, object, related: [] };
 }
@@ -121,13 +122,13 @@ export function createObjectFinding(
   rule: UnitRule,
   statement: FindingStatement & { readonly severity?: Severity },
   settings: RuleSettings,
-): PlannedFinding | undefined {
+): ObjectFinding<PlanFinding> | undefined {
   const site = { ...settings, file, range: { start, end: start }, path: fieldPath("kind"), text: "", value: undefined };
   return createFindingAt(site, rule, object, statement);
 }
 
 /** Adds a finding. One that predicts a failure makes the object fail, even if the user has downgraded it. */
-export function withFinding(object: PlannedObject, finding: PlannedFinding | undefined): PlannedObject {
+export function withFinding(object: PlannedObject, finding: ObjectFinding<PlanFinding> | undefined): PlannedObject {
   if (finding === undefined) return object;
   const reported = { ...object, findings: [...object.findings, finding] };
   return finding.verdict === "fails" ? markRefused(reported) : reported;

@@ -2,7 +2,8 @@
 
 import { limitInformationFindings } from "../../checks/printers/foldFindings.ts";
 import { namespaceMissing } from "../../checks/rules/validity/namespaces.ts";
-import type { Plan, PlanFinding } from "../types/plan.ts";
+import type { PlanFinding } from "../types/findings.ts";
+import type { Plan } from "../types/plan.ts";
 import { foldProblems } from "./foldProblems.ts";
 import { listFindings } from "./summary.ts";
 

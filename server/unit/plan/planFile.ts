@@ -9,8 +9,9 @@ import type { SourceLocation } from "../../repository/deployers/applyUnit.ts";
 import { explainUncompared } from "../analysis/hooks.ts";
 import { locateDocumentFindings } from "../analysis/locations.ts";
 import type { LocatedObject, OpenFile } from "../openFiles/openFile.ts";
-import type { Gap, ObjectOutcome, PlannedFinding, PlannedFix, PlannedObject, PlanOptions } from "../types/plan.ts";
-import type { LocatedFinding, SkippedDocument } from "../types/session.ts";
+import type { FileFinding, ObjectFinding, PlanFinding, PlanFix } from "../types/findings.ts";
+import type { Gap, ObjectOutcome, PlannedObject, PlanOptions } from "../types/plan.ts";
+import type { SkippedDocument } from "../types/session.ts";
 import { getPlanFileName, type PlanContext, type PlanFragment, selectFixesForFinding } from "./fragment.ts";
 import { recallOutline, rememberOutline } from "./outlineCache.ts";
 import { listSkippedDocuments } from "./skipping.ts";
@@ -22,8 +23,8 @@ export interface SourceMap {
   locateObject(document: number, range: Range): SourceLocation;
   locateField(document: number, snapshot: Snapshot, path: FieldPath): SourceLocation | undefined;
   /** Undefined for a finding that is not reported. */
-  locateFinding(finding: LocatedFinding): PlannedFinding | undefined;
-  listFixes(finding: PlannedFinding): readonly PlannedFix[];
+  locateFinding(finding: ObjectFinding<FileFinding>): ObjectFinding<PlanFinding> | undefined;
+  listFixes(finding: ObjectFinding<PlanFinding>): readonly PlanFix[];
 }
 
 export function planFile(
@@ -38,7 +39,7 @@ export function planFile(
     object: LocatedObject,
     document: number,
     outcome: ObjectOutcome,
-    locatedFindings: readonly LocatedFinding[],
+    locatedFindings: readonly ObjectFinding<FileFinding>[],
   ): PlannedObject {
     const findings = locatedFindings
       .flatMap((finding) => sourceMap.locateFinding(finding) ?? [])

@@ -2,7 +2,8 @@
 import { printPath } from "../../../shared/fieldpath/printPath.ts";
 import { deployerOption } from "../../checks/rules/deployment/deployerOption.ts";
 import { unusedFile } from "../../checks/rules/deployment/unusedFile.ts";
-import type { Plan, PlanFinding } from "../types/plan.ts";
+import type { PlanFinding } from "../types/findings.ts";
+import type { Plan } from "../types/plan.ts";
 import { listFindings } from "./summary.ts";
 
 /** The notes on an unused file and on an ignored option are never old, since they tell why the apply does not do what the files suggest. */

@@ -6,10 +6,10 @@ import path from "node:path";
 import { splitDocuments } from "../../../shared/manifest/documents.ts";
 import { parseDocument } from "../../../shared/manifest/parseDocument.ts";
 import { kustomizationNames } from "../../io/files/index/kustomization.ts";
-import type { PlannedFinding } from "../types/plan.ts";
+import type { ObjectFinding, PlanFinding } from "../types/findings.ts";
 import { redactSecrets } from "./redactSource.ts";
 
-type FindingRange = Pick<PlannedFinding, "range" | "object" | "code" | "causeValue">;
+type FindingRange = Pick<ObjectFinding<PlanFinding>, "range" | "object" | "code" | "causeValue">;
 
 /** The text of a file as code frames may show it, given the findings in it. */
 export function redactForCodeFrames(file: string, text: string, findings: readonly FindingRange[]): string {

@@ -2,7 +2,8 @@
 
 import type { ObjectKey } from "../../io/cluster/ports.ts";
 import { getObjectId } from "../../repository/deployers/objectId.ts";
-import type { ApplyExtent, Gap, ObjectOutcome, Plan, PlanAction, PlanFinding, PlannedObject, UnitFinding } from "../types/plan.ts";
+import type { PlanFinding, UnitFinding } from "../types/findings.ts";
+import type { ApplyExtent, Gap, ObjectOutcome, Plan, PlanAction, PlannedObject } from "../types/plan.ts";
 import { isDeferred } from "./fate.ts";
 
 export type ActionCounts = Readonly<Record<PlanAction, number>>;

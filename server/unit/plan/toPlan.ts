@@ -3,7 +3,8 @@ import { type Finding, type FindingVerdict, rewordFinding } from "../../../share
 import { ignoredEdit } from "../../checks/rules/deployment/ignoredEdit.ts";
 import { sharedObject } from "../../checks/rules/deployment/sharedObject.ts";
 import { removesObject } from "../../checks/rules/removals/removesObject.ts";
-import type { Plan, PlannedObject, PredictedUnit, RuleSettings, UnitFinding } from "../types/plan.ts";
+import type { UnitFinding } from "../types/findings.ts";
+import type { Plan, PlannedObject, PredictedUnit, RuleSettings } from "../types/plan.ts";
 
 export function toPlan({ deployment, forceDamage, isSetAside, links: _, ...run }: PredictedUnit): Plan {
   function toPlannedObject(object: PlannedObject): PlannedObject {

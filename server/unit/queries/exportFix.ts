@@ -4,7 +4,7 @@ import { formatCount } from "../../../shared/ownership/words.ts";
 import { exportFixLink, removeServerSetFields } from "../../checks/fixes/cleanExport.ts";
 import { maxTitleLength } from "../../checks/fixes/titles.ts";
 import type { OpenFile } from "../openFiles/openFile.ts";
-import type { LocatedFinding, LocatedFix } from "../types/session.ts";
+import type { FileFinding, FileFix, ObjectFinding } from "../types/findings.ts";
 import type { UnownedFieldRemoval } from "../types/unowned.ts";
 import type { QueryContext } from "./context.ts";
 import { planRemovalInOpenFile } from "./unowned.ts";
@@ -17,10 +17,10 @@ export async function addExportFix(
   context: QueryContext,
   file: OpenFile,
   range: Range,
-  findings: readonly LocatedFinding[],
-  fixes: readonly LocatedFix[],
-): Promise<readonly LocatedFix[]> {
-  const isInRange = (finding: LocatedFinding): boolean => rangesTouch(finding.range, range);
+  findings: readonly ObjectFinding<FileFinding>[],
+  fixes: readonly FileFix[],
+): Promise<readonly FileFix[]> {
+  const isInRange = (finding: ObjectFinding<FileFinding>): boolean => rangesTouch(finding.range, range);
   if (file.text.length > maxExportLength || !findings.some(isInRange)) return fixes;
   // A timestamp in a pod template comes from a generator, not from an export.
   if (!findings.some(({ code, path }) => removeServerSetFields.findingCodes.includes(code) && path.length === 2)) return fixes;
@@ -31,7 +31,7 @@ export async function addExportFix(
   if (!isExportedLiveObject || version !== file.version || !resolvedFindings.some(isInRange)) return fixes;
   const objectFix = fixes.find(({ id }) => id === removeServerSetFields.id);
   if (copies === undefined && JSON.stringify(objectFix?.edits) === JSON.stringify(edits)) return fixes;
-  const fix: LocatedFix = {
+  const fix: FileFix = {
     id: "export-to-manifest",
     title: composeTitle(removal),
     link: exportFixLink,

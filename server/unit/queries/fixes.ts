@@ -6,17 +6,17 @@ import { hasConflict, listFixesInRange, listSafeFixes, mergeFixes } from "../ana
 import { listBuilds } from "../builds/fileUnits.ts";
 import { listFixesForSourceFile, listSafeFixesForSourceFile } from "../builds/fixes/sourceFixes.ts";
 import type { OpenFile } from "../openFiles/openFile.ts";
-import type { LocatedFix } from "../types/session.ts";
+import type { FileFix } from "../types/findings.ts";
 import type { QueryContext } from "./context.ts";
 import { addExportFix } from "./exportFix.ts";
 import type { FixScope } from "./leaveFields.ts";
 import { addRenderedFixes } from "./renderedFixes.ts";
 import { listFindingsInSameCluster, listShownFindings } from "./shownFindings.ts";
 
-export async function listQuickFixes(context: QueryContext, file: OpenFile, range: Range): Promise<readonly LocatedFix[]> {
+export async function listQuickFixes(context: QueryContext, file: OpenFile, range: Range): Promise<readonly FileFix[]> {
   const { builds } = context;
   const ownBuild = builds.getBuild(file);
-  const fixes: LocatedFix[] = [];
+  const fixes: FileFix[] = [];
   for (const build of [ownBuild, ...listBuilds(builds.listUnits(file), "candidate", "configures")]) {
     const scope = { context, file, build };
     const isSaved = build === ownBuild && (await isUnitSaved(context, file));
@@ -27,7 +27,7 @@ export async function listQuickFixes(context: QueryContext, file: OpenFile, rang
   return addCopyCommandFixes(menu, findings, () => listFindingsInSameCluster(context, file), file, range);
 }
 
-export function findFixAll({ analysis, builds }: QueryContext, file: OpenFile, isExplicit: boolean): LocatedFix | undefined {
+export function findFixAll({ analysis, builds }: QueryContext, file: OpenFile, isExplicit: boolean): FileFix | undefined {
   const build = builds.getBuild(file);
   if (build === undefined) return mergeFixes(listSafeFixes(analysis, file, isExplicit));
   if (builds.isStaleBuildKeptWhileTyping(build.file)) return undefined;
@@ -35,8 +35,8 @@ export function findFixAll({ analysis, builds }: QueryContext, file: OpenFile, i
 }
 
 /** One line of a template may cause several findings, which then have the same fixes. */
-function mergeEqualFixes(fixes: readonly LocatedFix[]): readonly LocatedFix[] {
-  const fixesByKey = new Map<string, LocatedFix>();
+function mergeEqualFixes(fixes: readonly FileFix[]): readonly FileFix[] {
+  const fixesByKey = new Map<string, FileFix>();
   for (const fix of fixes) {
     const key = JSON.stringify([fix.title, fix.otherFile?.path, fix.edits, fix.copies, fix.refusal]);
     const earlierFix = fixesByKey.get(key);
@@ -58,7 +58,7 @@ export async function isUnitSaved({ analysis, builds, sources }: QueryContext, f
 }
 
 /** Lists the quick fixes that need no rendering. If `isSaved`, all of the unit is on disk, so a fix may be a command that reads it. */
-export function listFixesInScope({ context, file, build }: FixScope, range: Range, isSaved: boolean): readonly LocatedFix[] {
+export function listFixesInScope({ context, file, build }: FixScope, range: Range, isSaved: boolean): readonly FileFix[] {
   const { analysis, builds } = context;
   if (build === undefined) return listFixesInRange(analysis, file, range, isSaved && file.path ? ["-f", file.path] : undefined);
   if (builds.isStaleBuildKeptWhileTyping(build.file)) return [];

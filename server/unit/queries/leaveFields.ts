@@ -22,8 +22,8 @@ import { type LeavingResult, leaveFieldToOwner } from "../builds/fixes/leave/lea
 import type { FoundEdit } from "../builds/fixes/leave/search.ts";
 import { listFindingsFromFile } from "../builds/sourceLocations.ts";
 import type { OpenFile } from "../openFiles/openFile.ts";
-import type { PlannedFix } from "../types/plan.ts";
-import type { LocatedFinding, LocatedFix, LocatedHover } from "../types/session.ts";
+import type { FileFinding, FileFix, ObjectFinding, PlanFix } from "../types/findings.ts";
+import type { LocatedHover } from "../types/session.ts";
 import type { FileEdits } from "../types/unowned.ts";
 import type { QueryContext } from "./context.ts";
 
@@ -54,11 +54,11 @@ export interface FixScope {
   readonly build: UnitBuild | undefined;
 }
 
-export type MenuEntry = Pick<PlannedFix, "id" | "preferred" | "copies" | "isShared" | "edits" | "refusal">;
-export type NewEntry = Omit<MenuEntry, "edits"> & Pick<LocatedFix, "title" | "link"> & { readonly files: readonly FileEdits[] };
+export type MenuEntry = Pick<PlanFix, "id" | "preferred" | "copies" | "isShared" | "edits" | "refusal">;
+export type NewEntry = Omit<MenuEntry, "edits"> & Pick<FileFix, "title" | "link"> & { readonly files: readonly FileEdits[] };
 
 /** The hover link for a range whose fixes do not remove the field. A link cannot copy a command, so only server-side apply has one. */
-export function listLeaveLinks(scope: FixScope, range: Range, fixes: readonly LocatedFix[]): LocatedHover["fixes"] {
+export function listLeaveLinks(scope: FixScope, range: Range, fixes: readonly FileFix[]): LocatedHover["fixes"] {
   const isOffered = listFindingsWithSnapshots(scope, range).some(
     ({ finding, snapshot }) =>
       snapshot.applier.decided && snapshot.applier.with === "server-side" && findLeavableField(snapshot, finding)?.isCertain,
@@ -70,7 +70,7 @@ export function listLeaveLinks(scope: FixScope, range: Range, fixes: readonly Lo
 export function listFindingsWithSnapshots(
   { context: { analysis, builds }, file, build }: FixScope,
   range: Range,
-): readonly { readonly finding: LocatedFinding; readonly snapshot: Snapshot }[] {
+): readonly { readonly finding: ObjectFinding<FileFinding>; readonly snapshot: Snapshot }[] {
   if (build === undefined ? file.deployers.length === 0 : builds.isStaleBuildKeptWhileTyping(build.file)) return [];
   const appliedFile = build?.file ?? file;
   const findings = build === undefined ? listObjectFindings(analysis, file) : listFindingsFromFile(analysis, build, file);

@@ -16,8 +16,8 @@ import { getObjectId } from "../../repository/deployers/objectId.ts";
 import type { Rendering } from "../../repository/render/model.ts";
 import { listObjects } from "../analysis/fileObjects.ts";
 import { type ControllerFix, listControllerFixes } from "../builds/fixes/settle.ts";
-import type { PlannedFinding, PlannedFix, PlannedObject } from "../types/plan.ts";
-import type { LocatedFix } from "../types/session.ts";
+import type { FileFix, ObjectFinding, PlanFinding, PlanFix } from "../types/findings.ts";
+import type { PlannedObject } from "../types/plan.ts";
 import { listChartValueEntries, mayNeedChartValue } from "./keepInChart.ts";
 import {
   adviseOnChartField,
@@ -36,17 +36,17 @@ import {
 } from "./leaveFields.ts";
 
 /** Adds the fixes for the findings in a range of a file to the `fixes` of that range. */
-export async function addRenderedFixes(scope: FixScope, range: Range, fixes: readonly LocatedFix[]): Promise<readonly LocatedFix[]> {
+export async function addRenderedFixes(scope: FixScope, range: Range, fixes: readonly FileFix[]): Promise<readonly FileFix[]> {
   const { file } = scope;
   const { version } = file;
   const completeMenu = createMenuCompleter(scope);
   let menu = fixes;
   for (const { finding, snapshot } of listFindingsWithSnapshots(scope, range)) {
     if (file.version !== version) break;
-    const isForFinding = ({ findings }: LocatedFix): boolean =>
+    const isForFinding = ({ findings }: FileFix): boolean =>
       findings.some(({ document, item, path }) => document === finding.document && item === finding.item && equalPaths(path, finding.path));
     const ownFixes = menu.filter(isForFinding);
-    const { entries = ownFixes } = await completeMenu(snapshot, finding, ownFixes, ({ files, ...entry }): LocatedFix => {
+    const { entries = ownFixes } = await completeMenu(snapshot, finding, ownFixes, ({ files, ...entry }): FileFix => {
       const [firstFile, ...furtherFiles] = files.toSorted((a, b) => Number(b.path === file.path) - Number(a.path === file.path));
       const otherFile = firstFile?.path === file.path ? undefined : firstFile;
       return { ...entry, ...(otherFile && { otherFile }), edits: firstFile?.edits ?? [], furtherFiles, findings: [finding], version };
@@ -72,7 +72,7 @@ export async function addRenderedFixesToObjects(
   // A rendering without the sources of fields is only planned to see whether there are findings.
   const wantsAdvice = advises && build?.release !== undefined && build.rendering.objects.some(({ sources }) => sources.size > 1);
 
-  async function completeFinding(finding: PlannedFinding): Promise<PlannedFinding> {
+  async function completeFinding(finding: ObjectFinding<PlanFinding>): Promise<ObjectFinding<PlanFinding>> {
     const mayBeLeft = dropField.findingCodes.includes(finding.code);
     const isWanted =
       finding.fixes === undefined
@@ -82,7 +82,7 @@ export async function addRenderedFixesToObjects(
     const object = listObjects(context.analysis, file).find(({ summary }) => getObjectId(summary.key) === getObjectId(finding.object));
     const snapshot = object && context.analysis.getSnapshot(object);
     if (snapshot === undefined) return finding;
-    const { searched, entries } = await completeMenu(snapshot, finding, finding.fixes, ({ files, ...entry }): PlannedFix => {
+    const { searched, entries } = await completeMenu(snapshot, finding, finding.fixes, ({ files, ...entry }): PlanFix => {
       const [firstFile, ...furtherFiles] = files;
       return { ...entry, file: firstFile?.path ?? finding.file, text: firstFile?.text, edits: firstFile?.edits ?? [], furtherFiles };
     });
@@ -92,7 +92,7 @@ export async function addRenderedFixesToObjects(
 
   const completedObjects: PlannedObject[] = [];
   for (const object of objects) {
-    const findings: PlannedFinding[] = [];
+    const findings: ObjectFinding<PlanFinding>[] = [];
     for (const finding of object.findings) findings.push(await completeFinding(finding));
     completedObjects.push(hasSameElements(findings, object.findings) ? object : { ...object, findings });
   }

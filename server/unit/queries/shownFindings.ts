@@ -8,8 +8,8 @@ import { listBuilds } from "../builds/fileUnits.ts";
 import { listChartLineNotes, listFindingsFromFile } from "../builds/sourceLocations.ts";
 import type { OpenFile } from "../openFiles/openFile.ts";
 import { withSafeAdvice, wordFinding } from "../plan/toPlan.ts";
+import type { FileFinding, ObjectFinding } from "../types/findings.ts";
 import type { Plan } from "../types/plan.ts";
-import type { LocatedFinding } from "../types/session.ts";
 import type { QueryContext } from "./context.ts";
 
 /** Lists the findings of a file's own objects, and of the units that it is a source of. `decidedPlans` revise them. */
@@ -17,15 +17,15 @@ export function listShownFindings(
   { analysis, builds, sources: { pruning } }: QueryContext,
   file: OpenFile,
   decidedPlans?: ReadonlyMap<UnitBuild, Plan>,
-): readonly LocatedFinding[] {
-  function checkForceAdvice(findings: readonly LocatedFinding[], appliedFile: OpenFile): readonly LocatedFinding[] {
+): readonly ObjectFinding<FileFinding>[] {
+  function checkForceAdvice(findings: readonly ObjectFinding<FileFinding>[], appliedFile: OpenFile): readonly ObjectFinding<FileFinding>[] {
     // A long overlay is analyzed only for a file whose advice may depend on it.
     if (findings.every(({ adviceWithoutForce }) => adviceWithoutForce === undefined)) return findings;
     const damage = findForceDamage(listObjectFindings(analysis, appliedFile));
     return findings.map((finding) => withSafeAdvice(finding, damage));
   }
 
-  function listBuildFindings(build: UnitBuild): readonly LocatedFinding[] {
+  function listBuildFindings(build: UnitBuild): readonly ObjectFinding<FileFinding>[] {
     const movedObjectFindings =
       build.unopenedProjectConfigPath === undefined ? [] : pruning.listRelocatedFindings(build.unopenedProjectConfigPath, file, build.file);
     const findings = [
@@ -51,7 +51,10 @@ export function listShownFindings(
 }
 
 /** Lists the findings of all open files and their builds that are applied to the same cluster as `file`. */
-export function listFindingsInSameCluster({ analysis, builds, sources }: QueryContext, file: OpenFile): readonly LocatedFinding[] {
+export function listFindingsInSameCluster(
+  { analysis, builds, sources }: QueryContext,
+  file: OpenFile,
+): readonly ObjectFinding<FileFinding>[] {
   const identifyCluster = ({ target }: OpenFile): string => JSON.stringify([target.kubeconfig, target.context]);
   const clusters = [file, ...listBuilds(builds.listUnits(file)).map((build) => build.file)].map(identifyCluster);
   return sources.openFiles

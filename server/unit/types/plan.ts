@@ -7,7 +7,7 @@ import type { FieldPath } from "../../../shared/fieldpath/pathElement.ts";
 import type { Value } from "../../../shared/fieldpath/value.ts";
 import type { HelmRelease } from "../../../shared/manifest/helmMetadata.ts";
 import type { LineIndex, Position } from "../../../shared/manifest/lineIndex.ts";
-import type { Range, TextEdit } from "../../../shared/manifest/model.ts";
+import type { TextEdit } from "../../../shared/manifest/model.ts";
 import type { PlannedDryRun } from "../../../shared/messages.ts";
 import type { PrunePolicy } from "../../../shared/ownership/applyPolicy.ts";
 import type { Finding } from "../../../shared/ownership/finding.ts";
@@ -24,7 +24,6 @@ import type {
 } from "../../../shared/ownership/snapshot.ts";
 import type { DryRunVerification } from "../../../shared/ownership/verification.ts";
 import type { SchemaType } from "../../../shared/schema/model.ts";
-import type { FixDrawback } from "../../checks/fixes/fix.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";
 import type { Revision } from "../../io/files/git/revision.ts";
 import type { CommitView } from "../../io/files/index/gitOps.ts";
@@ -32,13 +31,11 @@ import type { RenderedUnit } from "../../repository/catalog/renderings.ts";
 import type { ApplyUnit, NotCheckedReason, SourceLocation } from "../../repository/deployers/applyUnit.ts";
 import type { UnitDecision } from "../../repository/deployers/deployer.ts";
 import type { Placement } from "../../repository/deployers/destination.ts";
-import type { PreflightFinding } from "../../repository/deployers/preflight.ts";
 import type { ComparisonFacts, Fate } from "../../repository/deployers/unitRun.ts";
-import type { DisablingChartValue } from "../../repository/render/helm/disablingValue.ts";
 import type { ChangedFile } from "./changedFiles.ts";
+import type { ObjectFinding, PlanFinding, UnitFinding } from "./findings.ts";
 import type { UnitLinks } from "./links.ts";
-import type { LossRemedies } from "./remedies.ts";
-import type { FileEdits, LocatedUnownedField, UnitRemoval } from "./unowned.ts";
+import type { LocatedUnownedField, UnitRemoval } from "./unowned.ts";
 
 export interface Plan {
   readonly unit: ApplyUnit;
@@ -267,7 +264,7 @@ export interface PlannedObject extends SourceLocation, Partial<ObjectOutcome> {
   readonly verified?: DryRunReport;
   /** The input for further predictions, such as a migration. Must never be printed. Present only if `PlanOptions.snapshots` is set. */
   readonly snapshot?: Snapshot;
-  readonly findings: readonly PlannedFinding[];
+  readonly findings: readonly ObjectFinding<PlanFinding>[];
   /** The object before and after the apply. Present only if `PlanOptions.states` is set. */
   readonly states?: BeforeAfterStates;
 }
@@ -290,53 +287,6 @@ export interface BeforeAfterStates {
 }
 
 export type ObjectState = Omit<LiveObject, "problems">;
-
-export interface PlannedFinding extends Finding, SourceLocation {
-  readonly object: ObjectKey;
-  readonly related: readonly { readonly message: string; readonly file: string; readonly range: Range }[];
-  /** Set for a deletion that is located at the chart value that causes it. Code frames show only an empty value. */
-  readonly causeValue?: DisablingChartValue["causeValue"] | undefined;
-  /** Set if the base of the change has this finding too. */
-  readonly isPreexisting?: true;
-  /** Set by the editor for an error that the base has too, if it keeps one of the user's changes from being applied. */
-  readonly blocksChange?: true;
-  /** The finding's quick fixes, in menu order. Present if `PlanOptions.fixes` is set, and for a finding of the commit. */
-  readonly fixes?: readonly PlannedFix[];
-  /** For a loss of data in the editor's plan of a change. */
-  readonly remedies?: LossRemedies;
-}
-
-/** A finding that belongs to no object. Its `path` is empty. */
-export interface UnitFinding extends Omit<PlannedFinding, "object"> {
-  readonly object?: undefined;
-}
-
-/** A unit finding before the user's severities and suppressions are applied. `severity` overrides the rule's default. */
-export type UnitFindingDraft = PreflightFinding & SourceLocation;
-
-/** A finding about an object or about a whole unit. */
-export type PlanFinding = PlannedFinding | UnitFinding;
-
-export interface PlannedFix {
-  readonly id: string;
-  readonly title: string;
-  readonly preferred: boolean;
-  /** The file that `edits` change. */
-  readonly file: string;
-  readonly edits: readonly TextEdit[];
-  /** The text that `edits` apply to, if the plan may not hold it. Must never be printed. */
-  readonly text?: string | undefined;
-  /** A shell command that the fix copies for the user to run. With edits, it must run before the next apply. */
-  readonly copies?: string;
-  /** The edits of further files, made in the same undo step. */
-  readonly furtherFiles?: readonly FileEdits[];
-  /** Set if the edited file serves other units too. */
-  readonly isShared?: true;
-  /** Why the user might regret the fix. The title says so. */
-  readonly drawback?: FixDrawback | undefined;
-  /** Why no edit can be made safely. Choosing the fix only shows this sentence. */
-  readonly refusal?: string;
-}
 
 /** Which command rewrites the files: `preferred` is "Fix all", and `unowned` is "Remove Fields I Don't Own". */
 export type RewriteKind = "preferred" | "unowned" | KeepLiveRewrite;

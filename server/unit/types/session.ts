@@ -1,15 +1,12 @@
 /** The session's input and output types, shared by the language server and the CLI. */
 
 import type { GapCause } from "../../../shared/manifest/gapCause.ts";
-import type { Position } from "../../../shared/manifest/lineIndex.ts";
 import type { Range } from "../../../shared/manifest/model.ts";
 import type { LiveObjectUnavailable, PlannedDryRun } from "../../../shared/messages.ts";
 import type { PodPolicyChange } from "../../../shared/ownership/admission/model.ts";
-import type { Finding } from "../../../shared/ownership/finding.ts";
 import type { LiveLookupResult, Snapshot } from "../../../shared/ownership/snapshot.ts";
 import type { WriteRequest } from "../../../shared/ownership/writes/predictWrite.ts";
 import type { Settings } from "../../../shared/settings.ts";
-import type { FixWording } from "../../checks/fixes/fix.ts";
 import type { HoverAction } from "../../checks/hovers/hover.ts";
 import type { WriteExplanation } from "../../checks/printers/explainWrite.ts";
 import type { Cluster, HelmCapabilities, Log, ObjectKey, StoredReleaseResult } from "../../io/cluster/ports.ts";
@@ -21,8 +18,8 @@ import type { OpenFileUnitQueries, RenderedUnit } from "../../repository/catalog
 import type { ApplyUnit } from "../../repository/deployers/applyUnit.ts";
 import type { UpgradeFlags } from "../../repository/render/helm/release.ts";
 import type { RenderedObject } from "../../repository/render/model.ts";
-import type { OwnershipService, Plan, PlannedFix, PlannedObject, PlanOptions, PredictedUnit, ReadableHelmRelease } from "./plan.ts";
-import type { FileEdits } from "./unowned.ts";
+import type { FileFix } from "./findings.ts";
+import type { OwnershipService, Plan, PlannedObject, PlanOptions, PredictedUnit, ReadableHelmRelease } from "./plan.ts";
 
 /** A file to open. Its initial text counts as saved. */
 export interface SourceFile {
@@ -96,27 +93,6 @@ export interface FolderSettings {
   readonly settings: Settings;
 }
 
-/** A location related to a finding. `uri` is set if it is in another file of the apply set. */
-export interface RelatedLocation {
-  readonly message: string;
-  readonly range: Range;
-  readonly uri?: string;
-  /** Converts the range's offsets, where they do not refer to the text of an open file. */
-  readonly positionAt?: (offset: number) => Position;
-}
-
-/** A finding whose ranges are offsets in the file rather than in its document. */
-export interface LocatedFinding extends Finding {
-  readonly related: readonly RelatedLocation[];
-  readonly object: ObjectKey;
-  /** Index of the document in the file, and of the object in the document (a List has several). */
-  readonly document: number;
-  readonly item: number;
-}
-
-/** A finding that an open file shows: about one of its objects, or about a whole unit. */
-export type ShownFinding = LocatedFinding | (Omit<LocatedFinding, "object" | "document" | "item"> & { readonly object?: undefined });
-
 /** A document that is not checked, and why, in one sentence. */
 export interface SkippedDocument {
   readonly range: Range;
@@ -139,26 +115,9 @@ export interface LocatedHover {
   readonly range: Range | undefined;
   readonly actions: readonly HoverAction[];
   /** Text fixes for the findings at this position that are already computed. */
-  readonly fixes: readonly Required<Pick<LocatedFix, "title" | "link">>[];
+  readonly fixes: readonly Required<Pick<FileFix, "title" | "link">>[];
   /** The file offset at which the linked quick fixes are requested. */
   readonly fixLinksOffset: number;
-}
-
-/** A quick fix with edits for the text version at the time of the request. */
-export interface LocatedFix extends Omit<PlannedFix, "file" | "text" | "drawback">, FixWording {
-  /** The findings that this fix resolves. */
-  readonly findings: readonly LocatedFinding[];
-  /** The file that `edits` change, if it is not the file for which fixes were requested. */
-  readonly otherFile?: Omit<FileEdits, "edits">;
-  /** The files to create or rename before the edits are made. */
-  readonly fileOperations?: readonly FileOperation[];
-  readonly version: number;
-}
-
-/** Creates an empty file, unless another one is renamed to it. */
-export interface FileOperation {
-  readonly path: string;
-  readonly renamedFrom: string | undefined;
 }
 
 /** The short-lived session in which a service plans a unit. */

@@ -8,7 +8,7 @@ import { readSettings } from "../../../server/editor/lsp/editorSettings.ts";
 import { openSession } from "../../../server/editor/session/openSession.ts";
 import { createCluster } from "../../../server/io/cluster/cluster.ts";
 import { toolPathEnvVariables } from "../../../server/io/files/programs/findTool.ts";
-import type { LocatedFix } from "../../../server/unit/types/session.ts";
+import type { FileFix } from "../../../server/unit/types/findings.ts";
 import { applyEdits } from "../../../shared/manifest/applyEdits.ts";
 import type { ClusterClient } from "../../cluster/connect.ts";
 import { sampleInShortRun } from "../../support/shortRun.ts";
@@ -210,7 +210,7 @@ function listFixes(
       await session.getDiagnostics(file);
       await session.waitForLiveReads(file);
       const finding = (await session.getDiagnostics(file)).find(saysOutOfSync);
-      const toFiles = ({ otherFile, edits, furtherFiles = [] }: LocatedFix): Files =>
+      const toFiles = ({ otherFile, edits, furtherFiles = [] }: FileFix): Files =>
         Object.fromEntries(
           [{ path: otherFile?.path ?? file, edits }, ...furtherFiles].map((edited) => [
             relative(cwd, edited.path),

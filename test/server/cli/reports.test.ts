@@ -5,7 +5,8 @@ import { listStderrNotes } from "../../../server/cli/notes.ts";
 import { printTextReport } from "../../../server/cli/textReport.ts";
 import { createFilesUnit } from "../../../server/repository/deployers/applyUnit.ts";
 import { assemblePlan } from "../../../server/unit/plan/fragment.ts";
-import type { PlannedFinding, PlannedObject } from "../../../server/unit/types/plan.ts";
+import type { ObjectFinding, PlanFinding } from "../../../server/unit/types/findings.ts";
+import type { PlannedObject } from "../../../server/unit/types/plan.ts";
 import type { Applier, LiveLookupResult } from "../../../shared/ownership/snapshot.ts";
 
 const text = "# 😀\nspec: {replicas: 2}\napiVersion: apps/v1\nkind: Deployment\nmetadata: {name: web}\n";
@@ -34,7 +35,7 @@ const live: LiveLookupResult = {
   readAt: 0,
 };
 
-const conflict: PlannedFinding = {
+const conflict: ObjectFinding<PlanFinding> = {
   code: "apply-conflict",
   severity: "error",
   path: [
@@ -55,7 +56,7 @@ const conflict: PlannedFinding = {
   object,
   file: "a.yaml",
 };
-const hint: PlannedFinding = { ...conflict, code: "some-hint", severity: "hint" };
+const hint: ObjectFinding<PlanFinding> = { ...conflict, code: "some-hint", severity: "hint" };
 
 function open(reason: string): PlannedObject {
   return {
@@ -87,7 +88,7 @@ const fine: PlannedObject = { ...report(decided, live), verdict: "unchanged", ac
 
 interface CheckedFile {
   name: string;
-  findings: PlannedFinding[];
+  findings: ObjectFinding<PlanFinding>[];
   objects: PlannedObject[];
   skipped: { range: { start: number; end: number }; reason: string; broken: boolean }[];
 }

@@ -3,6 +3,7 @@
 import { groupBy, memoize } from "../../../../shared/fieldpath/collections.ts";
 import { computeSpanningEdit } from "../../../../shared/manifest/applyEdits.ts";
 import { type Range, rangesTouch, shiftRange } from "../../../../shared/manifest/model.ts";
+import type { Finding } from "../../../../shared/ownership/finding.ts";
 import { undeployedFile } from "../../../checks/rules/deployment/undeployedFile.ts";
 import { unusedFile } from "../../../checks/rules/deployment/unusedFile.ts";
 import { removesObject } from "../../../checks/rules/removals/removesObject.ts";
@@ -13,30 +14,28 @@ import { foldProblems } from "../../../unit/plan/foldProblems.ts";
 import { listFindingsForEditor, listOccurrences } from "../../../unit/plan/listedFindings.ts";
 import { isForOtherCluster } from "../../../unit/plan/otherCluster.ts";
 import { getViewFindingId, toUri } from "../../../unit/plan/viewIds.ts";
-import type { Plan, PlanFinding } from "../../../unit/types/plan.ts";
-import type { ShownFinding } from "../../../unit/types/session.ts";
+import type { FileFinding, PlanFinding } from "../../../unit/types/findings.ts";
+import type { Plan } from "../../../unit/types/plan.ts";
 import { decidesObject, listPlansOfFile } from "../../store/standing.ts";
 
 /** How the plan revises the findings of a text. */
 export interface FindingRevision {
   readonly text: string;
-  readonly added: readonly ShownFinding[];
+  readonly added: readonly FileFinding[];
   /** The own findings that the plan words or locates otherwise, or that do not hold in the commit, by `identifyFinding`. */
   readonly overruled: ReadonlySet<string>;
 }
 
-type AnyFinding = ShownFinding | PlanFinding;
-
-export function identifyFinding(finding: AnyFinding): string {
+export function identifyFinding(finding: Finding): string {
   return `${finding.unitName} ${identifyInUnit(finding)}`;
 }
 
-function identifyInUnit(finding: AnyFinding): string {
+function identifyInUnit(finding: Finding): string {
   return `${finding.object && getObjectId(finding.object)} ${getViewFindingId(finding)}`;
 }
 
 /** An open file adds the folder to the name of a unit that several clusters have. */
-function mayBeOfUnit({ unitName }: ShownFinding, { unit }: Plan): boolean {
+function mayBeOfUnit({ unitName }: FileFinding, { unit }: Plan): boolean {
   return unitName === undefined || unitName === unit.name || unitName.startsWith(`${unit.name} (`);
 }
 
@@ -44,14 +43,14 @@ const listPlannedFindings = memoize((plans: readonly Plan[]) =>
   foldProblems(plans).flatMap((plan) => listFindingsForEditor(plan).map((finding) => ({ plan, finding }))),
 );
 
-export function reviseFindings(ownFindings: readonly ShownFinding[], plans: readonly Plan[], file: string, text: string): FindingRevision {
+export function reviseFindings(ownFindings: readonly FileFinding[], plans: readonly Plan[], file: string, text: string): FindingRevision {
   const readingPlans = listPlansOfFile(plans, file).filter(
     ({ texts, unit }) => texts.files.includes(file) || unit.declaredAt.file === file,
   );
   const planned = listPlannedFindings(plans);
   const listed = new Set(planned.map(({ finding }) => finding));
   const twinsById = groupBy(listOccurrences(readingPlans), ({ finding }) => identifyInUnit(finding));
-  const isIgnoredAtCause = ({ code, range }: ShownFinding): boolean => readingPlans.length > 0 && hasIgnoreComment(text, code, range);
+  const isIgnoredAtCause = ({ code, range }: FileFinding): boolean => readingPlans.length > 0 && hasIgnoreComment(text, code, range);
   const shown = new Set<PlanFinding>();
   const overruled = new Set<string>();
   for (const own of ownFindings) {
@@ -70,13 +69,13 @@ export function reviseFindings(ownFindings: readonly ShownFinding[], plans: read
   return { text, added, overruled };
 }
 
-function isSameFinding(own: ShownFinding, finding: PlanFinding, file: string): boolean {
+function isSameFinding(own: FileFinding, finding: PlanFinding, file: string): boolean {
   const fields = ["severity", "verdict", "detail", "advice", "isDeferred"] as const;
   return finding.file === file && rangesTouch(own.range, finding.range) && fields.every((field) => own[field] === finding[field]);
 }
 
 /** Whether the commit rules out a finding that its plans do not have. */
-function isDecidedByCommit(own: ShownFinding, plans: readonly Plan[]): boolean {
+function isDecidedByCommit(own: FileFinding, plans: readonly Plan[]): boolean {
   // Only the open file has the answer of a dry run.
   if (own.code === serverWarning.code) return false;
   const unitPlans = plans.filter((plan) => mayBeOfUnit(own, plan));
@@ -90,7 +89,7 @@ function isDecidedByCommit(own: ShownFinding, plans: readonly Plan[]): boolean {
   return unitPlans.length > 0 && unitPlans.every(isOverruledBy);
 }
 
-export function toShownFinding({ file, related, ...finding }: PlanFinding, { texts }: Plan): ShownFinding {
+export function toShownFinding({ file, related, ...finding }: PlanFinding, { texts }: Plan): FileFinding {
   const locations = related.map(({ message, file: otherFile, range }) => {
     if (otherFile === file) return { message, range };
     return { message, range, uri: toUri(otherFile), positionAt: (offset: number) => texts.positionAt(otherFile, offset) };

@@ -1,18 +1,18 @@
 /** The quick fixes of the findings that only the plan of the user's changes has. */
 import { type Range, rangesTouch } from "../../../../shared/manifest/model.ts";
 import { listOccurrences } from "../../../unit/plan/listedFindings.ts";
+import type { FileFix } from "../../../unit/types/findings.ts";
 import type { Plan } from "../../../unit/types/plan.ts";
-import type { LocatedFix } from "../../../unit/types/session.ts";
 import { toShownFinding } from "./findings.ts";
 import { listLossFixes } from "./lossFixes.ts";
 
 /** `plans` must be current. `ownFixes` are those of the open file, which follow only the fixes of a loss and are not repeated. */
 export function addPlannedFixes(
-  ownFixes: readonly LocatedFix[],
+  ownFixes: readonly FileFix[],
   plans: readonly Plan[],
   { file, version }: { readonly file: string; readonly version: number },
   range: Range,
-): readonly LocatedFix[] {
+): readonly FileFix[] {
   const fixes = [...listLossFixes(plans, { file, version }, range), ...ownFixes];
   for (const { plan, finding } of listOccurrences(plans)) {
     if (finding.file !== file || !rangesTouch(finding.range, range)) continue;

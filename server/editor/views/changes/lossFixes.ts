@@ -5,9 +5,9 @@ import { computeSpanningEdit } from "../../../../shared/manifest/applyEdits.ts";
 import { type Range, rangesTouch } from "../../../../shared/manifest/model.ts";
 import { findRestatedLosses, losesData } from "../../../unit/plan/dataLoss.ts";
 import { listOccurrences } from "../../../unit/plan/listedFindings.ts";
-import type { Plan, PlanFinding } from "../../../unit/types/plan.ts";
+import type { FileFix, FileOperation, PlanFinding } from "../../../unit/types/findings.ts";
+import type { Plan } from "../../../unit/types/plan.ts";
 import type { FileChanges, FixStep } from "../../../unit/types/remedies.ts";
-import type { FileOperation, LocatedFix } from "../../../unit/types/session.ts";
 import { toShownFinding } from "./findings.ts";
 
 /** Each step parses its file, and the editor asks for fixes whenever the cursor moves. */
@@ -18,7 +18,7 @@ export function listLossFixes(
   plans: readonly Plan[],
   { file, version }: { readonly file: string; readonly version: number },
   range: Range,
-): readonly LocatedFix[] {
+): readonly FileFix[] {
   const occurrences = listOccurrences(plans).filter(
     ({ finding }) => finding.file === file && rangesTouch(finding.range, range) && losesData(finding),
   );
@@ -28,7 +28,7 @@ export function listLossFixes(
   const losses = problem.map(({ finding }) => finding);
   const findings = problem.map(({ finding, plan }) => toShownFinding(finding, plan)).filter((shown) => shown.object !== undefined);
   const undoSteps = [...new Set(losses.flatMap(({ remedies }) => remedies?.undo ?? []))];
-  const toFix = (id: string, title: string, steps: readonly FixStep[]): readonly LocatedFix[] => {
+  const toFix = (id: string, title: string, steps: readonly FixStep[]): readonly FileFix[] => {
     const changes = runSteps(steps);
     return changes === undefined ? [] : [{ id, title, version, preferred: false, findings, ...toEdits(changes, file) }];
   };
@@ -57,7 +57,7 @@ function runSteps(steps: readonly FixStep[]): FileChanges | undefined {
   return changes?.size === 0 ? undefined : changes;
 }
 
-function toEdits(changes: FileChanges, openFile: string): Pick<LocatedFix, "edits" | "furtherFiles" | "fileOperations"> {
+function toEdits(changes: FileChanges, openFile: string): Pick<FileFix, "edits" | "furtherFiles" | "fileOperations"> {
   const editedFiles = [...changes].flatMap(([path, { text = "", newText }]) =>
     text === newText ? [] : { path, uri: undefined, text, edits: [computeSpanningEdit(text, newText)] },
   );

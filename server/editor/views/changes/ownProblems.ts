@@ -2,7 +2,8 @@
 
 import { applyConflict } from "../../../checks/rules/ownership/applyConflict.ts";
 import { listFindings } from "../../../unit/plan/summary.ts";
-import type { Plan, PlanFinding, PlannedObject } from "../../../unit/types/plan.ts";
+import type { PlanFinding } from "../../../unit/types/findings.ts";
+import type { Plan, PlannedObject } from "../../../unit/types/plan.ts";
 
 export function isOldError({ isPreexisting, severity }: PlanFinding): boolean {
   return isPreexisting === true && severity === "error";

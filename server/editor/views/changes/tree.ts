@@ -16,7 +16,8 @@ import { actionLabels, formatActionCounts, getStoredKey, listFindings, rankByUrg
 import { appendVerdict, getPlaceName } from "../../../unit/plan/verdicts.ts";
 import { getViewObjectId, makeIdsUnique, toFileLocation, toUri } from "../../../unit/plan/viewIds.ts";
 import type { ChangedFile } from "../../../unit/types/changedFiles.ts";
-import type { Plan, PlanFinding, PlannedObject, UnappliedChange } from "../../../unit/types/plan.ts";
+import type { PlanFinding } from "../../../unit/types/findings.ts";
+import type { Plan, PlannedObject, UnappliedChange } from "../../../unit/types/plan.ts";
 import type { Changes } from "../../background/model.ts";
 import { buildNotCheckedNodes, createNote, hasManagers } from "../unitTree.ts";
 import { isHarm, listChangePlans } from "./filePlans.ts";

@@ -5,24 +5,25 @@ import type { AdvisedCommand } from "../../../../shared/ownership/finding.ts";
 import { composeCommandLine, getCommandContext } from "../../../../shared/ownership/text/kubectlCommands.ts";
 import { formatList, pluralize } from "../../../../shared/ownership/words.ts";
 import { dropsValues, releaseBlocked, releaseTooLarge, removedApi } from "../../../checks/rules/deployment/helmRelease.ts";
-import type { PreflightFinding, PreflightRequest } from "../preflight.ts";
+import type { PreflightRequest } from "../preflight.ts";
+import type { UnitRuleFinding } from "../unitRuleFinding.ts";
 import { findRefusedFlags } from "./refusedFlags.ts";
 import { describeUnknownRollbackEffects, listRolledBackObjects } from "./rollback.ts";
 import { findSkippedCrds } from "./skippedCrds.ts";
 
-export function runHelmPreflight(request: PreflightRequest): readonly PreflightFinding[] {
+export function runHelmPreflight(request: PreflightRequest): readonly UnitRuleFinding[] {
   return [findRefusedFlags, findBlockedRelease, findRemovedApis, findOversizedRecord, findDroppedValues, findSkippedCrds].flatMap((check) =>
     check(request),
   );
 }
 
-function findBlockedRelease(request: PreflightRequest): readonly PreflightFinding[] {
+function findBlockedRelease(request: PreflightRequest): readonly UnitRuleFinding[] {
   const { revisions = [], release } = request;
   const lastRevision = revisions.at(-1);
   if (lastRevision === undefined) return [];
   const { number, status } = lastRevision;
   const deployedRevision = revisions.findLast((revision) => revision.status === "deployed");
-  const block = (detail: string, advice: string, purpose: string, rollbackNumber: number): readonly PreflightFinding[] => {
+  const block = (detail: string, advice: string, purpose: string, rollbackNumber: number): readonly UnitRuleFinding[] => {
     const objects = listRolledBackObjects(request, lastRevision, rollbackNumber);
     const effect = { kind: "rollBackRelease", objects } as const;
     const command = buildHelmCommand(request, purpose, effect, ["rollback", release.name, String(rollbackNumber)]);
@@ -41,7 +42,7 @@ function findBlockedRelease(request: PreflightRequest): readonly PreflightFindin
 }
 
 /** Also applies to tools that embed Helm. */
-export function findRemovedApis(request: PreflightRequest, storageNamespace?: string): readonly PreflightFinding[] {
+export function findRemovedApis(request: PreflightRequest, storageNamespace?: string): readonly UnitRuleFinding[] {
   const { unservedObjects, release } = request;
   if (unservedObjects.length === 0) return [];
   const names = unservedObjects.map(({ apiVersion, kind }) => `${apiVersion} ${kind}`);
@@ -69,7 +70,7 @@ export function findRemovedApis(request: PreflightRequest, storageNamespace?: st
 }
 
 /** Also applies to tools that embed Helm. */
-export function findOversizedRecord({ rendering: { oversizedRelease } }: PreflightRequest): readonly PreflightFinding[] {
+export function findOversizedRecord({ rendering: { oversizedRelease } }: PreflightRequest): readonly UnitRuleFinding[] {
   if (oversizedRelease === undefined) return [];
   const { bytes, isCertain, parts } = oversizedRelease;
   const formatSize = (size: number): string => `${Math.round(size / 1024)} KiB`;
@@ -88,7 +89,7 @@ export function findOversizedRecord({ rendering: { oversizedRelease } }: Preflig
   ];
 }
 
-function findDroppedValues({ rendering: { droppedValues = [] } }: PreflightRequest): readonly PreflightFinding[] {
+function findDroppedValues({ rendering: { droppedValues = [] } }: PreflightRequest): readonly UnitRuleFinding[] {
   if (droppedValues.length === 0) return [];
   const [noun, pronoun] = [pluralize(droppedValues.length, "value", "values"), pluralize(droppedValues.length, "it", "them")];
   return [

@@ -1,6 +1,7 @@
 /** The flags of `helm upgrade` that one major version lacks, or that contradict how the release is applied. */
 import { refusedFlag } from "../../../checks/rules/deployment/helmRelease.ts";
-import type { PreflightFinding, PreflightRequest } from "../preflight.ts";
+import type { PreflightRequest } from "../preflight.ts";
+import type { UnitRuleFinding } from "../unitRuleFinding.ts";
 
 /** What Helm 3 has instead. */
 const helm4OnlyFlags: ReadonlyMap<string, string | undefined> = new Map([
@@ -15,8 +16,8 @@ export function findRefusedFlags({
   passedFlags: flags,
   lastMethod,
   rendering: { helmMajor },
-}: PreflightRequest): readonly PreflightFinding[] {
-  const refuse = (detail: string, advice: string, isCertain = true): readonly PreflightFinding[] => [
+}: PreflightRequest): readonly UnitRuleFinding[] {
+  const refuse = (detail: string, advice: string, isCertain = true): readonly UnitRuleFinding[] => [
     {
       rule: refusedFlag,
       operation: "Upgrade",

@@ -13,9 +13,10 @@ import { composeCommandLine, composeKubectlCommand, toAdvisedCommand } from "../
 import { formatList, pluralize } from "../../../../shared/ownership/words.ts";
 import { skippedCrds as rule } from "../../../checks/rules/deployment/helmRelease.ts";
 import type { Release } from "../../render/helm/release.ts";
-import type { PreflightFinding, PreflightRequest, SkippedCrd } from "../preflight.ts";
+import type { PreflightRequest, SkippedCrd } from "../preflight.ts";
+import type { UnitRuleFinding } from "../unitRuleFinding.ts";
 
-export function findSkippedCrds(request: PreflightRequest): readonly PreflightFinding[] {
+export function findSkippedCrds(request: PreflightRequest): readonly UnitRuleFinding[] {
   const { skippedCrds, rendering } = request;
   const changedCrds = skippedCrds.filter(({ value, live }) => "live" in live && isMap(value) && isChangedByChart(value)(live.live));
   // Saved objects show that a CRD is missing only if they include others of the chart.

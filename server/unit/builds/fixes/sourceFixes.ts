@@ -14,7 +14,7 @@ import { addRemarkToTitle, fitFieldIntoTitle, maxTitleLength } from "../../../ch
 import type { FileAnalyzer } from "../../analysis/analysis.ts";
 import { findSafeFix, listFixesInRange } from "../../analysis/fileFixes.ts";
 import type { OpenFile } from "../../openFiles/openFile.ts";
-import type { LocatedFinding, LocatedFix } from "../../types/session.ts";
+import type { FileFinding, FileFix, ObjectFinding } from "../../types/findings.ts";
 import type { UnitBuild } from "../builds.ts";
 import { pairFindingsWithSources } from "../sourceLocations.ts";
 import { computeSourceFileEdits } from "./inPlace.ts";
@@ -33,7 +33,7 @@ interface BuildSource {
 }
 
 /** Lists the fixes for the findings in a range of a source file. For `savedSource`, see `listFixesInRange`. */
-export function listFixesForSourceFile(source: BuildSource, range: Range, savedSource?: SavedFile["source"]): readonly LocatedFix[] {
+export function listFixesForSourceFile(source: BuildSource, range: Range, savedSource?: SavedFile["source"]): readonly FileFix[] {
   const { analysis, build, file } = source;
   const findingsInRange = pairFindingsWithSources(analysis, build, file).filter(({ sourceFinding }) =>
     rangesTouch(sourceFinding.range, range),
@@ -43,7 +43,7 @@ export function listFixesForSourceFile(source: BuildSource, range: Range, savedS
       fix.edits.length === 0 ? [fix] : translateFixToSource(source, renderedFinding, fix),
     );
     // List edits of a shared file last, because they were simulated for this unit only.
-    const editsSharedFile = ({ edits, otherFile }: LocatedFix): boolean =>
+    const editsSharedFile = ({ edits, otherFile }: FileFix): boolean =>
       edits.length > 0 && !otherFile && listOtherUnitsUsing(build, file).length > 0;
     const sortedEditFixes = fixes
       .filter((fix) => fix.edits.length > 0)
@@ -61,7 +61,11 @@ export function listOtherUnitsUsing(build: UnitBuild, file: OpenFile): readonly 
   return build.listOtherUnitNamesUsing(file.path ?? "");
 }
 
-function translateFixToSource({ analysis, build, file }: BuildSource, finding: LocatedFinding, fix: LocatedFix): readonly LocatedFix[] {
+function translateFixToSource(
+  { analysis, build, file }: BuildSource,
+  finding: ObjectFinding<FileFinding>,
+  fix: FileFix,
+): readonly FileFix[] {
   const renderedFix = toRenderedObjectFix(analysis, build, finding.document, fix.edits);
   if (renderedFix === undefined) return [];
   const otherUnitNames = listOtherUnitsUsing(build, file);
@@ -79,7 +83,7 @@ function translateFixToSource({ analysis, build, file }: BuildSource, finding: L
   return [...overrideFixes, { ...inPlaceFix, title, preferred, ...(otherUnitNames.length > 0 && { isShared: true }) }];
 }
 
-function buildSourceFileFix(renderedFix: RenderedObjectFix, file: OpenFile, path: FieldPath, fix: LocatedFix): LocatedFix | undefined {
+function buildSourceFileFix(renderedFix: RenderedObjectFix, file: OpenFile, path: FieldPath, fix: FileFix): FileFix | undefined {
   const edits = computeSourceFileEdits(renderedFix, file);
   if (edits === undefined) return undefined;
   const writesNull = renderedFix.changes.some(
@@ -96,7 +100,7 @@ function buildSourceFileFix(renderedFix: RenderedObjectFix, file: OpenFile, path
  * Whether a fix is right only for the current cluster. A typo fix, in contrast, is right for every overlay and belongs in the file that
  * sets the field.
  */
-export function isClusterSpecificFix({ id, preferred }: LocatedFix): boolean {
+export function isClusterSpecificFix({ id, preferred }: FileFix): boolean {
   return ["use-live-value", "merge-items", "keep-hand-edit", "keep-field"].includes(id) || (id === "drop-field" && preferred);
 }
 
@@ -113,9 +117,9 @@ export function buildOverlayOrValuesEdit(fix: RenderedObjectFix, texts: Readonly
 function overlayOrValuesEditToFix(
   { rendering, findOpenFileUri }: UnitBuild,
   file: OpenFile,
-  fix: LocatedFix,
+  fix: FileFix,
   override: OverlayOrValuesEdit,
-): LocatedFix {
+): FileFix {
   const { file: path, text, otherAffectedUnits = [] } = override;
   const title = addOtherUnitsToTitle({ title: keepWarningInTitle(override.title, fix) }, otherAffectedUnits);
   const oldText = rendering.files.get(path) ?? "";
@@ -131,13 +135,13 @@ function overlayOrValuesEditToFix(
 }
 
 /** Carries over what a fix's own title warns of: its drawback, or that a merge still needs force. */
-function keepWarningInTitle(title: string, { id, drawback, remarks: [remark] = [] }: LocatedFix): string {
+function keepWarningInTitle(title: string, { id, drawback, remarks: [remark] = [] }: FileFix): string {
   if (drawback !== undefined) return addDrawbackToTitle({ title }, drawback);
   return id === "merge-items" && remark !== undefined ? addRemarkToTitle([title], remark) : title;
 }
 
 function addOtherUnitsToTitle(
-  { title, shortTitle = title }: Pick<LocatedFix, "title" | "shortTitle">,
+  { title, shortTitle = title }: Pick<FileFix, "title" | "shortTitle">,
   otherUnitNames: readonly string[],
 ): string {
   if (otherUnitNames.length === 0) return title;
@@ -146,7 +150,7 @@ function addOtherUnitsToTitle(
 }
 
 /** Lists the safe fixes that can be made by editing this file, one per object. Empty if other units use the file too. */
-export function listSafeFixesForSourceFile({ analysis, build, file }: BuildSource, isExplicitRequest: boolean): readonly LocatedFix[] {
+export function listSafeFixesForSourceFile({ analysis, build, file }: BuildSource, isExplicitRequest: boolean): readonly FileFix[] {
   if (listOtherUnitsUsing(build, file).length > 0) return [];
   const mappedFindings = pairFindingsWithSources(analysis, build, file);
   const seenEdits = new Set<string>();

@@ -6,7 +6,7 @@ import { readdirSync, readFileSync } from "node:fs";
 import path from "node:path";
 import fc from "fast-check";
 import { afterAll, expect, onTestFinished, test } from "vitest";
-import type { LocatedFinding } from "../../../../server/unit/types/session.ts";
+import type { FileFinding, ObjectFinding } from "../../../../server/unit/types/findings.ts";
 import { printPath } from "../../../../shared/fieldpath/printPath.ts";
 import { applyEdits } from "../../../../shared/manifest/applyEdits.ts";
 import { cases, has, readCase, sessionOf } from "../../../cases/page.ts";
@@ -50,7 +50,7 @@ function variantsOf(text: string, seed: number): readonly string[] {
 let fixesMade = 0;
 
 /** Opens the text again, since a change would be treated as typing, which holds back some findings. */
-async function findingsIn({ session, open }: SessionFixture, text: string): Promise<readonly LocatedFinding[]> {
+async function findingsIn({ session, open }: SessionFixture, text: string): Promise<readonly ObjectFinding<FileFinding>[]> {
   session.close(uri);
   open(uri, text);
   session.setVisible([uri]);
@@ -59,8 +59,9 @@ async function findingsIn({ session, open }: SessionFixture, text: string): Prom
   return (await session.getDiagnostics(uri)).filter((finding) => finding.object !== undefined);
 }
 
-const keyOf = ({ document, code, path: at }: LocatedFinding): string => `${document} ${code} ${printPath(at)}`;
-const errorsOf = (findings: readonly LocatedFinding[]): string[] => findings.filter(({ severity }) => severity === "error").map(keyOf);
+const keyOf = ({ document, code, path: at }: ObjectFinding<FileFinding>): string => `${document} ${code} ${printPath(at)}`;
+const errorsOf = (findings: readonly ObjectFinding<FileFinding>[]): string[] =>
+  findings.filter(({ severity }) => severity === "error").map(keyOf);
 
 async function checkFixes(fixture: SessionFixture, text: string): Promise<void> {
   const { session, write } = fixture;
@@ -86,7 +87,8 @@ async function checkFixes(fixture: SessionFixture, text: string): Promise<void> 
       if (edits.length === 0) continue;
       fixesMade++;
       const after = await findingsIn(fixture, applyEdits(text, edits));
-      const count = (findings: readonly LocatedFinding[]): number => findings.filter((finding) => keyOf(finding) === key).length;
+      const count = (findings: readonly ObjectFinding<FileFinding>[]): number =>
+        findings.filter((finding) => keyOf(finding) === key).length;
       if (position === 0 && !title.includes("then force once")) expect(count(after), where).toBeLessThan(count(before));
       // Naming the applier starts the check: its errors were there all along.
       if (id !== "apply-as" && id !== "record-partial") expect(errorsOf(before), where).toEqual(expect.arrayContaining(errorsOf(after)));

@@ -6,7 +6,7 @@ import { readFileSync } from "node:fs";
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { parse, stringify } from "yaml";
-import type { LocatedFix } from "../../../../server/unit/types/session.ts";
+import type { FileFix } from "../../../../server/unit/types/findings.ts";
 import { appliers, type Json, ModelCluster, type ModelEditor, parseObjects, printDocuments } from "../../../support/modelCluster.ts";
 
 const readInput = (name: string): Json => parse(readFileSync(new URL(`../../../data/fixes/sequences/${name}`, import.meta.url), "utf8"));
@@ -103,7 +103,7 @@ const printFile = (objects: readonly Json[], isList: boolean): string =>
   isList ? stringify({ apiVersion: "v1", items: objects, kind: "List" }) : printDocuments(objects);
 
 /** The first fix of each finding, where that edits the file. */
-async function listFirstEdits(editor: ModelEditor): Promise<readonly LocatedFix[]> {
+async function listFirstEdits(editor: ModelEditor): Promise<readonly FileFix[]> {
   const menus = await Promise.all((await editor.findings()).map(editor.fixes));
   for (const { title } of menus.flat()) expect(title.length, title).toBeLessThanOrEqual(60);
   return menus.flatMap(([first]) => (first?.edits.length ? [first] : []));

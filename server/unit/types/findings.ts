@@ -1,0 +1,90 @@
+/** What a plan and an open file add to a `Finding` and to a `Fix`. A plan names files by path; an open file implies its own. */
+
+import type { Position } from "../../../shared/manifest/lineIndex.ts";
+import type { ObjectKey, Range } from "../../../shared/manifest/model.ts";
+import type { Finding } from "../../../shared/ownership/finding.ts";
+import type { Fix } from "../../checks/fixes/fix.ts";
+import type { SourceLocation } from "../../repository/deployers/applyUnit.ts";
+import type { DisablingChartValue } from "../../repository/render/helm/disablingValue.ts";
+import type { LossRemedies } from "./remedies.ts";
+import type { FileEdits } from "./unowned.ts";
+
+/** A finding of a plan, located in one of the unit's source files. */
+export type PlanFinding = InPlan & (AboutObject | AboutUnit);
+
+/** A finding of an open file. Its ranges are offsets in the file rather than in its document. */
+export type FileFinding = InOpenFile & (AboutObjectInFile | AboutUnit);
+
+/** Narrows a `PlanFinding` or a `FileFinding` to one about an object. */
+export type ObjectFinding<F extends Finding> = Extract<F, AboutObject>;
+
+/** A finding of a plan that belongs to no object. Its `path` is empty. */
+export type UnitFinding = Exclude<PlanFinding, AboutObject>;
+
+interface AboutObject {
+  readonly object: ObjectKey;
+}
+
+interface AboutObjectInFile extends AboutObject {
+  /** Index of the document in the file, and of the object in the document (a List has several). */
+  readonly document: number;
+  readonly item: number;
+}
+
+interface AboutUnit {
+  readonly object?: undefined;
+}
+
+interface InPlan extends Finding, SourceLocation {
+  readonly related: readonly { readonly message: string; readonly file: string; readonly range: Range }[];
+  /** Set for a deletion that is located at the chart value that causes it. Code frames show only an empty value. */
+  readonly causeValue?: DisablingChartValue["causeValue"] | undefined;
+  /** Set if the base of the change has this finding too. */
+  readonly isPreexisting?: true;
+  /** Set by the editor for an error that the base has too, if it keeps one of the user's changes from being applied. */
+  readonly blocksChange?: true;
+  /** The finding's quick fixes, in menu order. Present if `PlanOptions.fixes` is set, and for a finding of the commit. */
+  readonly fixes?: readonly PlanFix[];
+  /** For a loss of data in the editor's plan of a change. */
+  readonly remedies?: LossRemedies;
+}
+
+interface InOpenFile extends Finding {
+  readonly related: readonly RelatedLocation[];
+}
+
+/** A location related to a finding. `uri` is set if it is in another file of the apply set. */
+export interface RelatedLocation {
+  readonly message: string;
+  readonly range: Range;
+  readonly uri?: string;
+  /** Converts the range's offsets, where they do not refer to the text of an open file. */
+  readonly positionAt?: (offset: number) => Position;
+}
+
+/** A fix of a plan's finding. */
+export interface PlanFix extends Fix {
+  /** The file that `edits` change. */
+  readonly file: string;
+  /** The text that `edits` apply to, if the plan may not hold it. Must never be printed. */
+  readonly text?: string | undefined;
+  /** The edits of further files, made in the same undo step. */
+  readonly furtherFiles?: readonly FileEdits[];
+}
+
+/** A fix in an open file, with edits for the text version at the time of the request. */
+export interface FileFix extends Fix, Pick<PlanFix, "furtherFiles"> {
+  /** The findings that this fix resolves. */
+  readonly findings: readonly ObjectFinding<FileFinding>[];
+  /** The file that `edits` change, if it is not the file for which fixes were requested. */
+  readonly otherFile?: Omit<FileEdits, "edits">;
+  /** The files to create or rename before the edits are made. */
+  readonly fileOperations?: readonly FileOperation[];
+  readonly version: number;
+}
+
+/** Creates an empty file, unless another one is renamed to it. */
+export interface FileOperation {
+  readonly path: string;
+  readonly renamedFrom: string | undefined;
+}
