@@ -24,7 +24,7 @@ describe("npm run demo", () => {
       "Apply will fail for 3 of 5 objects: 6 errors",
       "3. The files to commit",
       "-   replicas: 2 # before the autoscaler came",
-      "+           key: example.dev/pool",
+      "+         - key: example.dev/pool",
       "kubectl apply --server-side --field-manager=team-cd --force-conflicts",
       "4. In VS Code",
       "Open Sample",
