@@ -130,7 +130,12 @@ function computePrediction(
         });
   switch (outcome.verdict) {
     case "accepted": {
-      const result = { ...outcome, object: convertMaskedStringData(outcome.object) };
+      const result = {
+        object: convertMaskedStringData(outcome.object),
+        get managedFields() {
+          return outcome.managedFields;
+        },
+      };
       const schemaCaveats = listSchemaCaveats(snapshot);
       if (outcome.created)
         return refuseIfNamespaceUnavailable(snapshot, { ...createPrediction("creates"), result, uncertain: schemaCaveats });

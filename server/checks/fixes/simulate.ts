@@ -11,7 +11,7 @@ import { maskSecret, mentionsSecretKind } from "../../../shared/ownership/secret
 import type { LiveObject, Snapshot } from "../../../shared/ownership/snapshot.ts";
 import { listCreationProblems } from "../../../shared/ownership/validation/creation.ts";
 import { hashWithProcessKey } from "../../io/files/processDigest.ts";
-import { checkSnapshot } from "../rules/check.ts";
+import { listProblems } from "../rules/check.ts";
 
 /** The snapshots of one document after edits of its text; undefined if the text no longer parses or loses an object. */
 export function simulateEdits(snapshots: readonly Snapshot[], edits: readonly TextEdit[]): readonly Snapshot[] | undefined {
@@ -50,14 +50,14 @@ function getFindingKey({ code, path }: FindingId): string {
 export function resolvesFinding(before: Snapshot, after: Snapshot, finding: FindingId): boolean {
   const key = getFindingKey(finding);
   const countMatches = (snapshot: Snapshot): number =>
-    checkSnapshot(snapshot).filter((candidate) => getFindingKey(candidate) === key).length;
+    listProblems(snapshot).filter((candidate) => getFindingKey(candidate) === key).length;
   return countMatches(after) < Math.max(countMatches(before), 1);
 }
 
 /** Whether the fix causes an error or a loss of data. */
 export function causesNewError(before: Snapshot, after: Snapshot): boolean {
   const listErrors = (snapshot: Snapshot): readonly string[] =>
-    checkSnapshot(snapshot).flatMap((finding) => (finding.severity === "error" || finding.dataLoss ? [getFindingKey(finding)] : []));
+    listProblems(snapshot).flatMap((finding) => (finding.severity === "error" || finding.dataLoss ? [getFindingKey(finding)] : []));
   return hasNewProblem(listErrors, before, after);
 }
 
@@ -73,9 +73,9 @@ export function breaksObjectCreation(before: Snapshot, after: Snapshot): boolean
  * Whether `after` has a problem that `before` lacks. `after` is checked first, because most fixes leave no problem and `before` can then be
  * skipped.
  */
-function hasNewProblem(listProblems: (snapshot: Snapshot) => readonly string[], before: Snapshot, after: Snapshot): boolean {
-  const problemsAfter = listProblems(after);
+function hasNewProblem(listKeys: (snapshot: Snapshot) => readonly string[], before: Snapshot, after: Snapshot): boolean {
+  const problemsAfter = listKeys(after);
   if (problemsAfter.length === 0) return false;
-  const existingProblems = new Set(listProblems(before));
+  const existingProblems = new Set(listKeys(before));
   return problemsAfter.some((key) => !existingProblems.has(key));
 }

@@ -24,16 +24,29 @@ import { isFindingSuppressed, type Suppressions } from "./suppression.ts";
 /** A finding whose message is not composed yet. */
 type Draft = Omit<Finding, "message" | "object">;
 
-/**
- * Runs all rules on one object and returns their findings. Memoized, because each fix simulation compares its result with these findings.
- */
+/** A draft whose costly advice is not computed yet. */
+type UnadvisedDraft = Draft & Pick<RuleFinding, "advise">;
+
+/** Runs all rules on one object and returns their findings. Memoized. */
 export const checkSnapshot: (snapshot: Snapshot) => readonly Finding[] = memoize((snapshot) => {
   if (snapshot.document.kind !== "objects") return [];
   if (getDecisiveSnapshot(snapshot) !== snapshot) return checkSnapshot(getDecisiveSnapshot(snapshot));
+  return listDrafts(snapshot).map(({ advise, ...draft }) => toFinding({ ...draft, ...advise?.() }, snapshot));
+});
+
+/** The findings of `checkSnapshot` without their advice and commands, which a simulated fix does not need. */
+export function listProblems(snapshot: Snapshot): readonly Pick<Finding, "code" | "path" | "severity" | "dataLoss">[] {
+  return listDrafts(snapshot);
+}
+
+/** Memoized, because each fix simulation compares its result with these. */
+const listDrafts: (snapshot: Snapshot) => readonly UnadvisedDraft[] = memoize((snapshot) => {
+  if (snapshot.document.kind !== "objects") return [];
+  if (getDecisiveSnapshot(snapshot) !== snapshot) return listDrafts(getDecisiveSnapshot(snapshot));
   const findingsByField = new Map([...findFindingsForEveryManager(snapshot), ...runRules(snapshot)]);
   const findings = [...findingsByField.values()];
   return [...findings, ...reportUnexplainedFailure(snapshot, findings)]
-    .map((draft) => toFinding(deferIfPaused(snapshot, draft), snapshot))
+    .map((draft) => deferIfPaused(snapshot, draft))
     .sort((a, b) => a.range.start - b.range.start);
 });
 
@@ -48,7 +61,7 @@ function reportUnexplainedFailure(snapshot: Snapshot, findings: readonly Draft[]
   const isSuppressed =
     snapshotsPerApplier.length === 0
       ? doesAnyRuleReportFailure(snapshot)
-      : !snapshotsPerApplier.every((applierSnapshot) => checkSnapshot(applierSnapshot).some(reportsFailure));
+      : !snapshotsPerApplier.every((applierSnapshot) => listDrafts(applierSnapshot).some(reportsFailure));
   return isSuppressed ? [] : failures;
 }
 
@@ -68,7 +81,7 @@ export function doesAnyRuleReportFailure(snapshot: Snapshot): boolean {
 }
 
 /** If the field manager is undecided, returns the findings that all candidate managers have in common. */
-function findFindingsForEveryManager(snapshot: Snapshot): readonly (readonly [string, Draft])[] {
+function findFindingsForEveryManager(snapshot: Snapshot): readonly (readonly [string, UnadvisedDraft])[] {
   const [firstApplierFindings = [], ...otherApplierFindings] = listSnapshotsPerApplier(snapshot).map((applierSnapshot) =>
     runRules(applierSnapshot),
   );
@@ -78,9 +91,9 @@ function findFindingsForEveryManager(snapshot: Snapshot): readonly (readonly [st
 }
 
 /** Runs the enabled rules. The findings are keyed by field, so that each field keeps only one. */
-function runRules(snapshot: Snapshot, rulesToRun: readonly Rule[] = specificRules): ReadonlyMap<string, Draft> {
+function runRules(snapshot: Snapshot, rulesToRun: readonly Rule[] = specificRules): ReadonlyMap<string, UnadvisedDraft> {
   const prediction = predict(snapshot);
-  const findingsByField = new Map<string, Draft>();
+  const findingsByField = new Map<string, UnadvisedDraft>();
   const config = { levels: snapshot.levels, ignores: snapshot.ignores, text: snapshot.document.text };
   for (const rule of rulesToRun) {
     const { code } = rule;
@@ -110,7 +123,7 @@ function runRules(snapshot: Snapshot, rulesToRun: readonly Rule[] = specificRule
 }
 
 /** While the deployer starts nothing, a finding is about a later apply, and nothing fails now. */
-function deferIfPaused(snapshot: Snapshot, finding: Draft): Draft {
+function deferIfPaused(snapshot: Snapshot, finding: UnadvisedDraft): UnadvisedDraft {
   const { policy, levels } = snapshot;
   if (policy?.pauseReason === undefined || policy.pauseReason === "manual sync") return finding;
   const isError = finding.severity === "error";
@@ -120,18 +133,18 @@ function deferIfPaused(snapshot: Snapshot, finding: Draft): Draft {
 }
 
 /** Downgrades an error to a warning if the failure depends on the version of the deployer or of the object's CRD. */
-function downgradeIfVersionDependent(snapshot: Snapshot, rule: Rule, { severity, detail }: RuleFinding): Partial<Finding> {
+function downgradeIfVersionDependent(snapshot: Snapshot, rule: Rule, { severity, detail, advise }: RuleFinding): Partial<UnadvisedDraft> {
   if ((severity ?? rule.severity) !== "error") return {};
   const crdCaveat = findPendingCrdCaveat(snapshot);
-  if (crdCaveat !== undefined)
+  if (crdCaveat !== undefined) {
+    const crdAdvice = { advice: pendingCrdAdvice, adviceWithoutForce: undefined, command: undefined };
     return {
       severity: "warning",
       verdict: "possiblyFails",
       detail: `${detail} (${crdCaveat})`,
-      advice: pendingCrdAdvice,
-      adviceWithoutForce: undefined,
-      command: undefined,
+      advise: () => ({ ...advise?.(), ...crdAdvice }),
     };
+  }
   const caveat = findDeployerVersionCaveat(snapshot);
   return caveat === undefined ? {} : { severity: "warning", detail: `${detail} (${caveat})` };
 }

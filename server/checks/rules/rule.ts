@@ -1,6 +1,6 @@
 import type { FieldPath } from "../../../shared/fieldpath/pathElement.ts";
 import type { Range } from "../../../shared/manifest/model.ts";
-import type { Finding, FindingStatement, Severity } from "../../../shared/ownership/finding.ts";
+import type { Advice, Finding, FindingStatement, Severity } from "../../../shared/ownership/finding.ts";
 import type { Prediction } from "../../../shared/ownership/predict.ts";
 import type { Snapshot } from "../../../shared/ownership/snapshot.ts";
 
@@ -27,6 +27,8 @@ export interface RuleFinding
     Partial<Pick<Finding, "managers" | "certainty" | "causePath" | "fields">> {
   /** Overrides the rule's default severity. */
   readonly severity?: Severity;
+  /** Computes advice that takes simulations of its own. It is not called where a fix or a command is only tried out. */
+  readonly advise?: () => Advice & Pick<FindingStatement, "forceDamage">;
   /** The finding is about an unknown input itself, so its dependence on that input makes it no less certain. */
   readonly isAboutUnknownInput?: true;
   /** A clause that is added to the field's other warning, if it has one: "Application shop will stay OutOfSync". */

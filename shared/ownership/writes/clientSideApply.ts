@@ -9,7 +9,7 @@ import { namespaceFieldSet, serverSetMetadata } from "../../apply/acceptedOutcom
 import { normalizeAsServerStores, normalizeCustomResourceMetadata } from "../../apply/asStored.ts";
 import { maxAnnotationBytes } from "../../apply/lastApplied.ts";
 import { restoreResetFields, withoutManagedFields } from "../../apply/liveObject.ts";
-import type { ApplyOutcome } from "../../apply/model.ts";
+import type { ApplyOutcome, ManagedFieldsEntry } from "../../apply/model.ts";
 import { predictUpdate } from "../../apply/predictUpdate.ts";
 import { withServerSetFields } from "../../apply/serverFields.ts";
 import { applyJsonMergePatch, createJsonMergePatch, withoutNulls } from "../../clientside/jsonMerge.ts";
@@ -61,15 +61,19 @@ export function applyClientSide(snapshot: Snapshot, live: LiveObject): ApplyOutc
     union(union(serverSetMetadata, namespaceFieldSet), kind.resetFields),
   );
   const storedObject = withServerSetFields(writtenObject, liveObject);
-  const managedFields = predictUpdate({
-    live,
-    object: writtenObject,
-    type: kind.type,
-    manager: getUpdateManager(snapshot),
-    subresource: "",
-    resetFields: kind.resetFields,
-  });
-  return { verdict: "accepted", created: false, unchanged: equalValues(storedObject, liveObject), object: storedObject, managedFields };
+  const update = { live, object: writtenObject, type: kind.type, manager: getUpdateManager(snapshot), subresource: "", resetFields: kind.resetFields };
+  let managedFields: readonly ManagedFieldsEntry[] | undefined;
+  return {
+    verdict: "accepted",
+    created: false,
+    unchanged: equalValues(storedObject, liveObject),
+    object: storedObject,
+    // Lazy, because validation reads only the object.
+    get managedFields() {
+      managedFields ??= predictUpdate(update);
+      return managedFields;
+    },
+  };
 }
 
 /** The field manager that the server records for the applier's patch or replace. */

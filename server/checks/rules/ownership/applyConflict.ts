@@ -55,8 +55,10 @@ export const applyConflict: Rule = {
         ...locateConflict(conflict),
         verdict: getServerSideFailureVerdict(snapshot),
         detail: describeConflict(snapshot, conflict),
-        ...(adviseSafeResolution(snapshot, conflict) ?? adviseAcceptOrForce(snapshot, conflict)),
-        forceDamage: describeForceDamage(snapshot, conflict),
+        advise: () => ({
+          ...(adviseSafeResolution(snapshot, conflict) ?? adviseAcceptOrForce(snapshot, conflict)),
+          forceDamage: describeForceDamage(snapshot, conflict),
+        }),
       });
   },
 };

@@ -83,9 +83,15 @@ function describeAddedFields(snapshot: Snapshot, group: NonEmptyArray<Leftover>)
   if (fate === "adopted")
     return { ...place, verdict: "changes", detail: `delete ${subject}: ${snapshot.policy?.managerAdoption?.because}`, advice: keepAdvice };
   const statement = describeStaying(snapshot, group, subject, `: ${pluralize(group.length, "it is", "they are")} not in the file`);
-  const undoAdvice = adviseWritingDefault(snapshot, group);
-  const command = undoAdvice === undefined ? planLiveRemoval(snapshot, group)?.command : undefined;
-  return { ...place, ...statement, advice: [undoAdvice ?? [], keepAdvice].flat().join(". "), command };
+  return {
+    ...place,
+    ...statement,
+    advise() {
+      const undoAdvice = adviseWritingDefault(snapshot, group);
+      const command = undoAdvice === undefined ? planLiveRemoval(snapshot, group)?.command : undefined;
+      return { advice: [undoAdvice ?? [], keepAdvice].flat().join(". "), command };
+    },
+  };
 }
 
 /** A written default undoes the edit now and after each repetition. An apply without force would conflict on it instead. */
