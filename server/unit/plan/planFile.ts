@@ -43,7 +43,8 @@ export function planFile(
   ): PlannedObject {
     const findings = locatedFindings
       .flatMap((finding) => sourceMap.locateFinding(finding) ?? [])
-      .sort((a, b) => a.file.localeCompare(b.file) || a.range.start - b.range.start);
+      // The first `localeCompare` of a process takes 10 ms to load the collation tables.
+      .sort((a, b) => (a.file === b.file ? 0 : a.file.localeCompare(b.file)) || a.range.start - b.range.start);
     const dryRunReport = outcome.unnamed === undefined ? context.getDryRun(object) : undefined;
     const plannedObject: PlannedObject = {
       ...(dryRunReport?.accepted === false ? toRefusedOutcome(outcome) : outcome),

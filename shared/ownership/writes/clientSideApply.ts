@@ -61,7 +61,14 @@ export function applyClientSide(snapshot: Snapshot, live: LiveObject): ApplyOutc
     union(union(serverSetMetadata, namespaceFieldSet), kind.resetFields),
   );
   const storedObject = withServerSetFields(writtenObject, liveObject);
-  const update = { live, object: writtenObject, type: kind.type, manager: getUpdateManager(snapshot), subresource: "", resetFields: kind.resetFields };
+  const update = {
+    live,
+    object: writtenObject,
+    type: kind.type,
+    manager: getUpdateManager(snapshot),
+    subresource: "",
+    resetFields: kind.resetFields,
+  };
   let managedFields: readonly ManagedFieldsEntry[] | undefined;
   return {
     verdict: "accepted",
