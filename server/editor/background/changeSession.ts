@@ -106,12 +106,17 @@ export function withChanges(session: Session, getOptions: () => WorkspaceOptions
     setTimeout(tracker.prepare, firstVerdictMs).unref();
   }
 
-  /** Passes a change on to the session, and then to the plan. */
+  function invalidatePlans(cause: "cluster" | "settings"): void {
+    tracker.invalidate(cause);
+    store.check.invalidate();
+  }
+
+  /** Passes a change on to the session, and then to the plans. */
   const andInvalidate =
     <Args extends readonly unknown[]>(cause: "cluster" | "settings", tell: (...args: Args) => void) =>
     (...args: Args): void => {
       tell(...args);
-      tracker.invalidate(cause);
+      invalidatePlans(cause);
     };
 
   return {
@@ -176,12 +181,13 @@ export function withChanges(session: Session, getOptions: () => WorkspaceOptions
       if (files?.length !== 0) session.filesChanged(files);
       if (files !== undefined) store.check.onDiskChange(files);
       // Without paths, the cause is a download, and saved live objects need not be in Git.
-      tracker.invalidate(files === undefined || files.some(session.holdsLiveObjects) ? "cluster" : "disk");
+      if (files?.some(session.holdsLiveObjects)) invalidatePlans("cluster");
+      else tracker.invalidate(files === undefined ? "cluster" : "disk");
     },
     configure(settings, folders) {
       const before = describeSettings(getOptions());
       session.configure(settings, folders);
-      if (describeSettings(getOptions()) !== before) tracker.invalidate("settings");
+      if (describeSettings(getOptions()) !== before) invalidatePlans("settings");
     },
     setRoots: andInvalidate("settings", session.setRoots),
     markWorkspaceTrusted: andInvalidate("settings", session.markWorkspaceTrusted),

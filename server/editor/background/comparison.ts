@@ -277,7 +277,7 @@ export function createComparisonPlanner(root: string): ComparisonPlanner {
       return plans;
     }
     // The plan stops between units. A signal would also cut predictions short, which could then not be kept.
-    const plans = await markOldProblems(await analyze({ onProgress: () => signal.throwIfAborted() }), service, cache, signal);
+    const plans = await markOldProblems(await analyze({ onProgress: () => signal.throwIfAborted() }), opened, service, cache, signal);
     return { plans, isSimulated, accountForFiles: service.accountForFiles, planUnit: (id, planOptions) => analyze(planOptions, id) };
   }
 

@@ -1,18 +1,23 @@
 /** Marks the problems that were there before the user's changes: those that the base has too, against the same cluster. */
 
-import { getOrCompute, memoize } from "../../../shared/fieldpath/collections.ts";
+import { getOrCompute, groupBy, memoize } from "../../../shared/fieldpath/collections.ts";
+import type { Revision } from "../../io/files/git/revision.ts";
+import { toWorkingTreePath } from "../../io/files/mounts.ts";
 import type { Workspace } from "../../repository/catalog/model.ts";
 import { getObjectId } from "../../repository/deployers/objectId.ts";
+import { losesData } from "../../unit/plan/dataLoss.ts";
 import { identifyAcrossRevisions, markPreexisting } from "../../unit/plan/preexisting.ts";
 import { listFindings } from "../../unit/plan/summary.ts";
 import type { PlanFinding } from "../../unit/types/findings.ts";
 import type { OwnershipService, Plan, PlannedObject, PredictionCache } from "../../unit/types/plan.ts";
+import { isAppliedAsWhole } from "../views/changes/ownProblems.ts";
 
 /** A plan of the base holds for as long as the predictions that were made with the same live objects. */
 const getBasePlansByUnitId = memoize((_: PredictionCache) => new Map<string, Promise<Plan | undefined>>());
 
 export async function markOldProblems(
   plans: readonly Plan[],
+  base: Revision,
   service: OwnershipService,
   cache: PredictionCache,
   signal: AbortSignal,
@@ -27,7 +32,11 @@ export async function markOldProblems(
       : undefined;
     // An edit may have cut the plan of the base short.
     if (signal.aborted) basePlans.delete(unit.id);
-    markedPlans.push(basePlan ? markOldErrors(markPreexisting(plan, basePlan), basePlan, await service.listEditedObjects(unit)) : plan);
+    if (basePlan === undefined) markedPlans.push(plan);
+    else {
+      const comparedPlan = markPreexisting(plan, basePlan);
+      markedPlans.push(markOldErrors(comparedPlan, findOldErrors(comparedPlan, basePlan, base), await service.listEditedObjects(unit)));
+    }
   }
   return markedPlans;
 }
@@ -44,28 +53,39 @@ function planBase(service: OwnershipService, { unit }: Plan): Promise<Plan | und
 }
 
 /** A loss of data is never put aside, whoever has caused it. */
-function mayBeOld({ severity, dataLoss, verdict, isPreexisting }: PlanFinding): boolean {
-  const isLoss = verdict === "losesData" || verdict === "mayLoseData";
-  return !isPreexisting && !isLoss && (severity === "error" || (severity === "warning" && dataLoss !== true));
+function mayBeOld(finding: PlanFinding): boolean {
+  const { severity, dataLoss, isPreexisting } = finding;
+  return !isPreexisting && !losesData(finding) && (severity === "error" || (severity === "warning" && dataLoss !== true));
+}
+
+/**
+ * Finds the errors that the base has as errors too. One that names no object is told from its like by its file. If the changes add another
+ * of the same, it is not known which is new, so none is old.
+ */
+function findOldErrors(plan: Plan, basePlan: Plan, base: Revision): ReadonlySet<PlanFinding> {
+  const isError = (finding: PlanFinding): boolean => finding.severity === "error" && !losesData(finding);
+  const identify = (finding: PlanFinding): string =>
+    identifyAcrossRevisions(finding) + (finding.object === undefined ? toWorkingTreePath(base, finding.file) : "");
+  const groupErrors = (side: Plan) => groupBy(listFindings([side]).filter(isError), identify);
+  const formerErrorsById = groupErrors(basePlan);
+  return new Set(
+    [...groupErrors(plan)].flatMap(([id, errors]) => (errors.length <= (formerErrorsById.get(id)?.length ?? 0) ? errors : [])),
+  );
 }
 
 /** `editedIds` is undefined if it is not known which objects the changes edit. */
-function markOldErrors(plan: Plan, basePlan: Plan, editedIds: ReadonlySet<string> | undefined): Plan {
-  const formerIds = new Set(listFindings([basePlan]).map(identifyAcrossRevisions));
+function markOldErrors(plan: Plan, oldErrors: ReadonlySet<PlanFinding>, editedIds: ReadonlySet<string> | undefined): Plan {
   const isEdited = ({ object }: PlannedObject): boolean => editedIds?.has(getObjectId(object)) ?? true;
   const hasChange = editedIds === undefined || plan.objects.some((planned) => planned.action !== "unchanged" && isEdited(planned));
-  // A plain apply goes on with the next object after a failure. A controller or a release may stop.
-  const isAppliedAsWhole = plan.unit.deployer !== undefined || plan.unit.source.kind === "chart";
   function mark<F extends PlanFinding>(finding: F, blocksChange: boolean): F {
-    const isOld = finding.severity === "error" && mayBeOld(finding) && formerIds.has(identifyAcrossRevisions(finding));
-    return isOld ? { ...finding, isPreexisting: true, ...(blocksChange && { blocksChange }) } : finding;
+    return oldErrors.has(finding) ? { ...finding, isPreexisting: true, ...(blocksChange && { blocksChange }) } : finding;
   }
   return {
     ...plan,
     findings: plan.findings.map((finding) => mark(finding, hasChange)),
     objects: plan.objects.map((planned) => ({
       ...planned,
-      findings: planned.findings.map((finding) => mark(finding, isEdited(planned) || (isAppliedAsWhole && hasChange))),
+      findings: planned.findings.map((finding) => mark(finding, isEdited(planned) || (isAppliedAsWhole(plan) && hasChange))),
     })),
   };
 }

@@ -60,12 +60,25 @@ export function createChangeTracker({ getOptions, listOpenTexts, isHalfTyped, ha
     plannersByRoot.clear();
   }
 
+  function forgetPredictions(isOnlyCluster: boolean): void {
+    for (const planner of plannersByRoot.values()) planner.forgetPredictions(isOnlyCluster);
+  }
+
+  /** Only the plan can tell that a file event has changed something. Like an edit, that must not be judged by old live objects. */
+  function onFilesDiffer(): void {
+    if (!changes.isOutdated && liveReads.expire()) {
+      forgetPredictions(true);
+      // Another repository may have been planned already.
+      due.plan ||= plannersByRoot.size > 1;
+    }
+    markOutdated();
+  }
+
   async function planRepositories(signal: AbortSignal): Promise<readonly Comparison[]> {
     await preparing;
     if (due.settings) closePlanners();
     if (due.cluster || due.settings) liveReads.clear();
-    if (due.cluster || (changes.isOutdated && liveReads.expire()))
-      for (const planner of plannersByRoot.values()) planner.forgetPredictions(!due.cluster);
+    if (due.cluster || (changes.isOutdated && liveReads.expire())) forgetPredictions(!due.cluster);
     const mayDiskHaveChanged = due.disk || due.cluster;
     Object.assign(due, { plan: false, disk: false, cluster: false, settings: false });
     const { cluster: loadCluster, ...options } = getOptions();
@@ -74,7 +87,7 @@ export function createChangeTracker({ getOptions, listOpenTexts, isHalfTyped, ha
       openTexts: listOpenTexts(),
       mayDiskHaveChanged,
       hasLiveObjects,
-      onOutdated: markOutdated,
+      onOutdated: onFilesDiffer,
       ...(loadCluster && { recovery: { loadCluster, onChange: () => invalidate("cluster") } }),
       signal,
     };

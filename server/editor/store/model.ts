@@ -14,7 +14,7 @@ export interface CheckResult {
   readonly plans: readonly Plan[];
   /** The files whose text in the editor is not the one that the plans have read. */
   readonly editedFiles: ReadonlySet<string>;
-  /** Set from a change on disk until the check has run again. */
+  /** Set from a change of the disk, the settings or the chosen cluster until the check has run again. */
   readonly isOutdated: boolean;
   /** Why units are missing from `plans`. */
   readonly problem?: string;

@@ -23,6 +23,8 @@ export interface WorkspaceCheck {
   onEdit(file: string): void;
   onClose(file: string): void;
   onDiskChange(files: readonly string[]): void;
+  /** Call when no prediction holds any more, as after a switch to another cluster. */
+  invalidate(): void;
 }
 
 interface CheckSources {
@@ -38,11 +40,11 @@ type Reuse = Parameters<OwnershipService["analyze"]>[2];
 const emptyResult: CheckResult = { plans: [], editedFiles: new Set(), isOutdated: false };
 
 export function createWorkspaceCheck({ createService, readText, onChange }: CheckSources): WorkspaceCheck {
-  let inputs: { readonly files: readonly string[]; readonly cache: PredictionCache } = { files: [], cache: createPredictionCache() };
+  let inputs: { readonly files: readonly string[]; cache: PredictionCache } = { files: [], cache: createPredictionCache() };
   let result = emptyResult;
   let pendingRefresh: Promise<unknown> = Promise.resolve();
-  /** Counts the changes on disk that have outdated the result, so that one during a refresh is not lost. */
-  let diskChangeCount = 0;
+  /** Counts the changes that have outdated the result, so that one during a refresh is not lost. */
+  let changeCount = 0;
   /** The open files whose text may differ from the disk. */
   const unsavedFiles = new Set<string>();
 
@@ -98,7 +100,7 @@ export function createWorkspaceCheck({ createService, readText, onChange }: Chec
 
   async function runAgain(): Promise<void> {
     if (!result.isOutdated) return;
-    const [refreshed, countAtStart] = [inputs, diskChangeCount];
+    const [refreshed, countAtStart] = [inputs, changeCount];
     refreshed.cache.invalidate([...result.editedFiles]);
     result = { ...result, editedFiles: new Set() };
     let outcome: Pick<CheckResult, "plans" | "problem"> = { plans: [], problem: failureReason };
@@ -107,7 +109,7 @@ export function createWorkspaceCheck({ createService, readText, onChange }: Chec
       for await (const plan of planFiles(refreshed.files, {}, { cache: refreshed.cache })) plans.push(plan);
       outcome = { plans };
     } finally {
-      if (inputs === refreshed) result = { ...result, ...outcome, isOutdated: diskChangeCount !== countAtStart };
+      if (inputs === refreshed) result = { ...result, ...outcome, isOutdated: changeCount !== countAtStart };
       onChange();
     }
   }
@@ -119,8 +121,11 @@ export function createWorkspaceCheck({ createService, readText, onChange }: Chec
   }
 
   function onDiskChange(files: readonly string[]): void {
-    if (!inputs.cache.invalidate(files) && files.every((file) => listPlansOfFile(result.plans, file).length === 0)) return;
-    diskChangeCount++;
+    if (inputs.cache.invalidate(files) || files.some((file) => listPlansOfFile(result.plans, file).length > 0)) markOutdated();
+  }
+
+  function markOutdated(): void {
+    changeCount++;
     result = { ...result, isOutdated: true };
     onChange();
   }
@@ -131,6 +136,11 @@ export function createWorkspaceCheck({ createService, readText, onChange }: Chec
     onEdit,
     onDiskChange,
     get: () => result,
+    invalidate() {
+      if (inputs.files.length === 0) return;
+      inputs.cache = createPredictionCache();
+      markOutdated();
+    },
     async refresh() {
       pendingRefresh = pendingRefresh.then(runAgain, runAgain);
       await pendingRefresh;

@@ -9,6 +9,11 @@ export function isOldError({ isPreexisting, severity }: PlanFinding): boolean {
   return isPreexisting === true && severity === "error";
 }
 
+/** A plain apply goes on with the next object after a failure. A controller or a release may stop. */
+export function isAppliedAsWhole({ unit }: Plan): boolean {
+  return unit.deployer !== undefined || unit.source.kind === "chart";
+}
+
 /** Leaves out some old errors, and the objects that fail only because of them. */
 function omitOldErrors(plan: Plan, isOmitted: (finding: PlanFinding) => boolean): Plan {
   const isKept = (finding: PlanFinding): boolean => !isOldError(finding) || !isOmitted(finding);
@@ -26,14 +31,26 @@ function omitOldErrors(plan: Plan, isOmitted: (finding: PlanFinding) => boolean)
 
 /** The plan of what the changes cause. An old error stays only if it is all that blocks one of them. */
 export function selectCausedByChanges(plan: Plan, isAlwaysKept: (finding: PlanFinding) => boolean = () => false): Plan {
-  const hasNewError = listFindings([plan]).some((finding) => finding.severity === "error" && !isOldError(finding));
-  return omitOldErrors(plan, (finding) => !isAlwaysKept(finding) && (hasNewError || finding.blocksChange !== true));
+  const blockers = new Set(listBlockers(plan));
+  return omitOldErrors(plan, (finding) => !isAlwaysKept(finding) && !blockers.has(finding));
+}
+
+/** Lists the old errors that are all that blocks a change: that of the whole unit, or of one object where each is applied by itself. */
+export function listBlockers(plan: Plan): readonly PlanFinding[] {
+  function selectBlockers(findings: readonly PlanFinding[]): readonly PlanFinding[] {
+    const errors = findings.filter(({ severity }) => severity === "error");
+    return errors.every(isOldError) ? errors.filter(({ blocksChange }) => blocksChange) : [];
+  }
+  const unitBlockers = selectBlockers(listFindings([plan]));
+  return unitBlockers.length > 0 || isAppliedAsWhole(plan)
+    ? unitBlockers
+    : plan.objects.flatMap(({ findings }) => selectBlockers(findings));
 }
 
 /** Counts the old errors that block a change, if the plan has no error of the changes themselves. */
 export function countBlockers(plan: Plan): number {
-  const errors = listFindings([plan]).filter(({ severity }) => severity === "error");
-  return errors.every(isOldError) ? errors.filter(({ blocksChange }) => blocksChange).length : 0;
+  const hasNewError = listFindings([plan]).some((finding) => finding.severity === "error" && !isOldError(finding));
+  return hasNewError ? 0 : listBlockers(plan).length;
 }
 
 /** Such as "3 problems were already there". */

@@ -12,7 +12,7 @@ import { foldProblems } from "../../../unit/plan/foldProblems.ts";
 import { listOccurrences } from "../../../unit/plan/listedFindings.ts";
 import { describeFileChange, describeOpenChanges, describeUnappliedChange, selectUncountedFiles } from "../../../unit/plan/openChanges.ts";
 import { isForOtherCluster } from "../../../unit/plan/otherCluster.ts";
-import { actionLabels, formatActionCounts, getStoredKey, listFindings, rankByUrgency, summarize } from "../../../unit/plan/summary.ts";
+import { actionLabels, formatActionCounts, getStoredKey, rankByUrgency, summarize } from "../../../unit/plan/summary.ts";
 import { appendVerdict, getPlaceName } from "../../../unit/plan/verdicts.ts";
 import { getViewObjectId, makeIdsUnique, toFileLocation, toUri } from "../../../unit/plan/viewIds.ts";
 import type { ChangedFile } from "../../../unit/types/changedFiles.ts";
@@ -21,7 +21,7 @@ import type { Plan, PlannedObject, UnappliedChange } from "../../../unit/types/p
 import type { Changes } from "../../background/model.ts";
 import { buildNotCheckedNodes, createNote, hasManagers } from "../unitTree.ts";
 import { isHarm, listChangePlans } from "./filePlans.ts";
-import { countBlockers, describeBlockers, describeOldProblems, selectCausedByChanges } from "./ownProblems.ts";
+import { describeBlockers, describeOldProblems, listBlockers, selectCausedByChanges } from "./ownProblems.ts";
 
 export function buildChangesTree(changes: Changes): ChangesTree | undefined {
   const { comparisons, isOutdated } = changes;
@@ -40,7 +40,7 @@ export function buildChangesTree(changes: Changes): ChangesTree | undefined {
     (finding) => finding.severity === "warning" && !isHarm(finding) && !finding.isPreexisting,
   );
   const blockedUnits = causedPlans.flatMap(buildBlockedNode);
-  const blockers = new Set(listFindings(causedPlans.filter((plan) => countBlockers(plan) > 0)).filter(({ blocksChange }) => blocksChange));
+  const blockers = new Set(causedPlans.flatMap(listBlockers));
   const oldProblems = buildFindingNodes(
     plans,
     (finding) => finding.isPreexisting === true && finding.severity !== "information" && !blockers.has(finding),
@@ -139,7 +139,7 @@ function describeVerdict({ comparisons }: Changes, plans: readonly Plan[], notCh
 }
 
 function buildBlockedNode(plan: Plan): readonly OwnershipTreeNode[] {
-  const count = countBlockers(plan);
+  const count = listBlockers(plan).length;
   if (count === 0) return [];
   const blockers = buildFindingNodes([plan], ({ blocksChange }) => blocksChange === true);
   const look = { description: plan.unit.name, outcome: "fail" } as const;

@@ -1,7 +1,7 @@
 /** A cluster that does not answer, or refuses, hides no loss: the base revision stands in for it until it answers again. */
 import { globSync, readFileSync } from "node:fs";
 import path from "node:path";
-import { expect, onTestFinished, test } from "vitest";
+import { expect, onTestFinished, test, vi } from "vitest";
 import { createClusterFailures } from "../../../../server/editor/background/clusterFailures.ts";
 import type { Cluster } from "../../../../server/io/cluster/ports.ts";
 import { targetClusterRequest } from "../../../../shared/messages.ts";
@@ -94,6 +94,17 @@ test("the cluster's answer replaces the base's once there is one, while no file 
   serve(failure(404, "not found", "uploads"), "PersistentVolumeClaim");
   expect(await viewWith(/^since HEAD · test\n/)).not.toContain("Data loss");
   expect((await getTree())?.harmCount).toBe(0);
+});
+
+test("a change on disk is not judged by live objects that were read long ago", async () => {
+  const { serve, remove, viewWith } = await start();
+  await remove("files/claim.yaml");
+  await viewWith("Data loss: claim files/uploads");
+  serve(failure(404, "not found", "uploads"), "PersistentVolumeClaim");
+  vi.useFakeTimers({ toFake: ["Date"], now: Date.now() + 60_000, shouldAdvanceTime: true });
+  onTestFinished(() => void vi.useRealTimers());
+  await remove("wiki/claim.yaml");
+  expect(await viewWith("wiki")).not.toContain("Data loss: claim files/uploads");
 });
 
 test("a refusal of another kind makes up no loss of a claim that the cluster lacks", async () => {

@@ -4,6 +4,7 @@ import { type ApplyPreview, previewApplyRequest } from "../../../../shared/proto
 import {
   applyUnitTreeRequest,
   changesStatusUri,
+  checkWorkspaceRequest,
   fieldManagerTreeRequest,
   type OwnershipTreeNode,
 } from "../../../../shared/protocol/units.ts";
@@ -53,6 +54,54 @@ test("an old conflict that blocks an edit says so, and a new one counts", async 
   await type("plain/web.yaml", "replicas: 3", "replicas: 4");
   expect(await viewWith("file 4")).not.toContain("blocked");
   expect((await getTree())?.harmCount).toBe(1);
+});
+
+test("an edit that an old conflict blocks is not hidden by a new conflict of another object", async () => {
+  const { type, viewWith, getTree } = await start();
+  await type("plain/web.yaml", "web:1", "web:2");
+  await type("plain/api.yaml", "replicas: 3", "replicas: 4");
+  const view = await viewWith("file 4");
+  expect(view).toMatch(/Your change is blocked by a problem that was already there.*\n {2}.*\(web.yaml:7\)/);
+  expect(view).toContain("2 will fail");
+  expect((await getTree())?.harmCount).toBe(1);
+});
+
+test("an old conflict blocks an edit of a manifest that names no namespace", async () => {
+  const { type, viewWith } = await start({ "plain/web.yaml": printManifest("web").replace("  namespace: shop\n", "") });
+  await type("plain/web.yaml", "web:1", "web:2");
+  expect(await viewWith("already there")).toContain("Your change is blocked");
+});
+
+test("an error is mine if the base only warns of it", async () => {
+  const kustomization = `apiVersion: kustomize.toolkit.fluxcd.io/v1
+kind: Kustomization
+metadata: {name: shop, namespace: flux-system}
+spec:
+  suspend: true
+  interval: 5m
+  path: ./plain
+  prune: true
+  sourceRef: {kind: GitRepository, name: flux-system}
+`;
+  const { type, viewWith, getTree } = await start({
+    ...overlay,
+    "plain/web.yaml": printManifest("web", -1),
+    "flux/shop.yaml": kustomization,
+  });
+  await type("flux/shop.yaml", "  suspend: true\n", "");
+  const view = await viewWith("web.yaml");
+  expect(view).not.toContain("already there");
+  expect((await getTree())?.harmCount).toBe(1);
+});
+
+test("Check Workspace is not shown as current once the live objects have changed", async () => {
+  const { write, commit, notify, editor, uriOf, getProblems } = await start();
+  await editor.connection.sendRequest(checkWorkspaceRequest, { uris: [uriOf("plain/web.yaml")] });
+  expect(await getProblems()).toContainEqual(expect.stringMatching(/web.yaml.*live 5, file 3/));
+  write("live/web.json", JSON.stringify(liveObject("web", 7)));
+  commit();
+  await notify("live/web.json");
+  expect(await getProblems()).toContainEqual(expect.stringMatching(/web.yaml.*live 7, file 3/));
 });
 
 test("a new .field-ownership.yaml makes no conflict mine", async () => {
@@ -123,7 +172,8 @@ const isBlocked = (model: FileModel): boolean => fails(model) && !failsByChange(
 
 async function expectAgreement(workspace: EditedRepository, models: readonly FileModel[]): Promise<void> {
   const { editor, uriOf, getTree, getView, getSquiggles, getLenses, getProblems } = workspace;
-  expect(await getView()).not.toContain("Checking…");
+  const view = await getView();
+  expect(view).not.toContain("Checking…");
   expect((await getTree())?.harmCount).toBe(models.filter(failsByChange).length);
   expect(editor.statuses.get(changesStatusUri) !== undefined).toBe(models.some((model) => failsByChange(model) || isBlocked(model)));
   const problems = await getProblems();
@@ -133,18 +183,25 @@ async function expectAgreement(workspace: EditedRepository, models: readonly Fil
     const { name, file, typed, liveReplicas } = model;
     const conflicts = fails(model) ? [expect.stringContaining(`(live ${liveReplicas}, file ${getText(model).replicas})`)] : [];
     const listed = problems.filter((problem) => problem.startsWith(file));
+    const isEdited = getText(model).replicas !== 3 || getText(model).tag !== 1;
+    const action = fails(model) ? "fail" : getText(model).tag === 1 ? "unchanged" : "update";
+    const [, shownAction] = new RegExp(`^ {2}(\\w+) shop/${name} `, "m").exec(view) ?? [];
+    // An object that is as committed is listed only if it stops the edit of another.
+    if (isEdited || shownAction !== undefined) expect(shownAction ?? "unchanged").toBe(action);
     if (typed === undefined) {
       if (listed.length > 0 || failsByChange(model)) expect(listed).toEqual(conflicts);
       continue;
     }
     expect(listed).toEqual([]);
     expect(await getSquiggles(file)).toEqual(conflicts);
-    const action = fails(model) ? "fail" : typed.tag === 1 ? "unchanged" : "update";
     const verdict = { fail: /will fail/, update: /would change 1 field/, unchanged: /change nothing|No change|is unchanged/ }[action];
     const [uri, position] = [uriOf(file), { line: 1, character: 8 }];
     const { diffs } = await editor.connection.sendRequest<ApplyPreview>(previewApplyRequest, { uri, position });
     const hover = JSON.stringify(await editor.hover(uri, position));
     for (const text of [(await getLenses(file)).join(), hover, diffs[0]?.after]) expect(text).toMatch(verdict);
+    const replicas = { start: { line: 6, character: 4 }, end: { line: 6, character: 4 } };
+    const titles = (await editor.fixes(uri, replicas, await editor.diagnostics(uri))).map(({ title }) => title);
+    expect(titles.some((title) => title.startsWith(`Use the live value ${liveReplicas}`))).toBe(fails(model));
     const rows = units.flatMap(({ children = [] }) => children).filter(({ label }) => label === `Deployment ${name}`);
     expect(rows.map(({ outcome }) => outcome)).toEqual([action]);
     const icon = editor.statuses.get(uri)?.icon;
@@ -167,10 +224,13 @@ test.each([
       (disagreement) => disagreement === "",
     );
 
-  for (let step = 0; step < 20; step++) {
+  // The play goes on until every action has had its turn, whatever the seed.
+  const unplayedActions = new Set(["open", "edit", "save", "close", "scale"]);
+  for (let step = 0; step < 20 || unplayedActions.size > 0; step++) {
     const model = pick(models);
     const { name, file, typed } = model;
     const action = pick(typed === undefined ? ["open", "open", "scale"] : ["edit", "edit", "edit", "save", "close", "scale"]);
+    unplayedActions.delete(action);
     if (action === "scale") {
       model.liveReplicas = pick([3, 4, 5]);
       write(`live/${name}.json`, JSON.stringify(liveObject(name, model.liveReplicas)));
