@@ -52,7 +52,11 @@ test.each(["namespace: shop", "# changes nothing"])("a closed file's finding cou
   expect(menu.errors).toMatchObject([{ uri: uriOf("base/web.yaml"), message: expect.stringMatching(/^the autoscaler sets replicas/) }]);
   const lenses = await editor.connection.sendRequest(CodeLensRequest.type, { textDocument: { uri } });
   expect(lenses?.map(({ command }) => command?.title)).toEqual(["Preview prod: 1 apply conflict"]);
-  expect(editor.statuses.get(uri)?.text).toMatch(/^prod: 1 apply conflict/);
+  const status = await editor.until(
+    async () => editor.statuses.get(uri),
+    (found) => found !== undefined && found.icon !== "checking",
+  );
+  expect(status?.text).toMatch(/^prod: 1 apply conflict/);
 
   const base = await open("base/web.yaml");
   await editor.until(
