@@ -76,6 +76,8 @@ export function createChangeTracker({ getOptions, listOpenTexts, isHalfTyped, ha
 
   async function planRepositories(signal: AbortSignal): Promise<readonly Comparison[]> {
     await preparing;
+    // A plan that was cancelled while it waited must leave its causes due, or no further plan would start.
+    if (signal.aborted) return [];
     if (due.settings) closePlanners();
     if (due.cluster || due.settings) liveReads.clear();
     if (due.cluster || (changes.isOutdated && liveReads.expire())) forgetPredictions(!due.cluster);
