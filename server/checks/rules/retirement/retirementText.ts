@@ -107,7 +107,7 @@ export function describeRetirement(snapshot: Snapshot, retirement: Retirement): 
   const objectName = formatObjectKey({ ...object, name: object.name ?? "" });
   const passedPaths = (step?.passedPaths ?? []).map((path) => ({ path }));
   const subject = step?.method === "remove" ? "The command" : "The next apply then";
-  const removals = (step?.removed ?? []).flatMap(splitMetadataMap).flatMap((field) => describeRemovals(snapshot, [field], "s"));
+  const removals = (step?.removed ?? []).flatMap((field) => describeRemovals(snapshot, splitMetadataMap(field), "s"));
   return [
     ...listOtherUnits(snapshot, retirement).map(describeFirstStep),
     ...(passedPaths.length > 0 && applier.decided
