@@ -41,7 +41,7 @@ const namesByFolder: Readonly<Record<string, string>> = {
   "repository/deployers/helm": "command discovery hooks",
   "repository/deployers/helmfile": "discovery",
   "repository/render": "locatedValues model refusals renderer typing",
-  "repository/render/helm": "disablingValue hooks lookups release values",
+  "repository/render/helm": "disablingValue hooks lookups release sharedRuns values",
   "repository/render/kustomize": "sharedOutputs",
 
   "unit/analysis": "analysis commandFixes fileFixes fileObjects",

@@ -6,6 +6,7 @@ import { toMountPath } from "../../io/files/mounts.ts";
 import { removeWorkspaceFromPath } from "../../io/files/programs/findProgram.ts";
 import { type CatalogOptions, createCatalog } from "../../repository/catalog/catalog.ts";
 import type { Workspace } from "../../repository/catalog/model.ts";
+import { createSharedHelmRuns } from "../../repository/render/helm/sharedRuns.ts";
 import { createSharedKustomizeOutputs } from "../../repository/render/kustomize/sharedOutputs.ts";
 import type { SessionOptions } from "../../unit/types/session.ts";
 import type { ServiceOptions } from "../selection/openUnitTree.ts";
@@ -28,7 +29,7 @@ export function openWorkspace({ disk, catalog, settings, trusted }: WorkspaceOpt
 
 export function openServiceWorkspaces(options: WorkspaceOptions): ServiceWorkspaces {
   const disk = { ...options.disk, assumesUnchangingDisk: true };
-  const catalog = { sharedOutputs: createSharedKustomizeOutputs(), ...options.catalog };
+  const catalog = { sharedOutputs: createSharedKustomizeOutputs(), sharedHelmRuns: createSharedHelmRuns(), ...options.catalog };
   function openRevisionWorkspace(revision: Revision): Workspace {
     const { roots, repositoryRoots = roots } = disk;
     const toRevisionPath = (folder: string): string => toMountPath(revision, folder);

@@ -15,7 +15,7 @@ import { createUnitFinder, type OverlayChoice } from "./unitFinder.ts";
 import { createUnitRenderer } from "./unitRenderer.ts";
 import { createUnindexedUnit } from "./units.ts";
 
-export interface CatalogOptions extends OverlayChoice, Pick<RenderContext, "sharedOutputs"> {
+export interface CatalogOptions extends OverlayChoice, Pick<RenderContext, "sharedOutputs" | "sharedHelmRuns"> {
   /** The environment used to find kubectl and helm. Defaults to the process's environment. */
   readonly env?: NodeJS.ProcessEnv;
   /** Finds remote charts and bases. Without it they are not checked. */

@@ -4,6 +4,7 @@ import type { HelmRelease } from "../../../shared/manifest/helmMetadata.ts";
 import type { HelmCapabilities, StoredRelease } from "../../io/cluster/ports.ts";
 import type { GitSource } from "../../io/files/readPolicy.ts";
 import type { RemoteSourceResolver } from "../../io/remoteSources/model.ts";
+import type { SharedHelmRuns } from "./helm/sharedRuns.ts";
 import type { SharedKustomizeOutputs } from "./kustomize/sharedOutputs.ts";
 import type { Rendering } from "./model.ts";
 
@@ -29,6 +30,8 @@ export interface RenderContext {
   readonly sources?: RemoteSourceResolver;
   /** The results of kustomize that the renderers of several revisions share. */
   readonly sharedOutputs?: SharedKustomizeOutputs;
+  /** The same for Helm. */
+  readonly sharedHelmRuns?: SharedHelmRuns;
   /** Fetches the target cluster's version and API versions. Called only for a chart that depends on them, or that a controller may render. */
   readonly capabilities?: () => Promise<HelmCapabilities>;
   /** Reads the last Helm release with its values, if the user allows that. Called only for an upgrade that reuses those values. */

@@ -2,6 +2,7 @@
  * Runs Helm a second time to find the fields that the real apply may render differently. Random values differ between the two runs, and in
  * the second run each template line that depends on an unknown input gets a marker comment.
  */
+import { memoize } from "../../../../shared/fieldpath/collections.ts";
 import { equalValues } from "../../../../shared/fieldpath/compare.ts";
 import { appendToPointer } from "../../../../shared/fieldpath/jsonPointer.ts";
 import { isList, isMap, stringAt, type Value, valueAt } from "../../../../shared/fieldpath/value.ts";
@@ -14,6 +15,7 @@ import type { HelmInputs, HelmRunner, TemplateEdits } from "./model.ts";
 import { listTemplateActions } from "./templateSyntax.ts";
 import {
   findBodiesValidatingLookups,
+  findUnknownInputs,
   findValuesWithTemplateCode,
   replaceLookupsWithFail,
   type UnknownChartInput,
@@ -211,6 +213,17 @@ function compareWithMarkerRun(
   }
   return compareValue(object, markerRunObject.locatedValue, "");
 }
+
+/**
+ * Whether two runs of Helm on the same files print the same. Any text with an action counts, since `tpl` can evaluate values, flags and
+ * the chart's other files.
+ */
+export const isRepeatable: (inputs: HelmInputs) => boolean = memoize((inputs) => {
+  const { chart, layers, release } = inputs;
+  const texts = [...[...chart.files.values(), ...layers].map(({ content }) => content), ...release.flags];
+  const mayBeRandom = texts.some((text) => text.includes("{{") && randomCallPattern.test(text.toString()));
+  return !mayBeRandom && findUnknownInputs(inputs).every(({ kind }) => kind !== "time");
+});
 
 function usesRandomValues(inputs: HelmInputs): boolean {
   const hasRandomCall = (text: string): boolean => randomCallPattern.test(text);

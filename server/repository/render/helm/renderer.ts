@@ -23,6 +23,7 @@ import { type LookupReader, type LookupResolution, resolveLookups } from "./look
 import { type ReleaseManifest, renderManifest, runAlongsideFirstHelmRun } from "./manifest.ts";
 import type { HelmInputs, HelmRunner } from "./model.ts";
 import { markNullDependentFields } from "./nullDefaults.ts";
+import { isRepeatable } from "./probe.ts";
 import type { Release } from "./release.ts";
 import { findOversizedRelease } from "./releaseSize.ts";
 import { runHelm } from "./runHelm.ts";
@@ -67,7 +68,8 @@ export function createChartRenderer(): Renderer<Release, ChartOptions> {
     const offlineDigest = hashHelmInputs(offlineInputs);
     const inputs = await addLookups(offlineInputs, key, offlineDigest, options);
     const digest = sha256(offlineDigest + JSON.stringify(inputs.lookups?.edits ?? []));
-    const run: HelmRunner = (changes) => runHelm(inputs, changes, options);
+    const run: HelmRunner = (changes) =>
+      runHelm(inputs, changes, options, options.sharedHelmRuns && isRepeatable(inputs) ? options.sharedHelmRuns : undefined);
     const manifestPromise = getManifest(key, digest, async () =>
       markNullDependentFields(await renderManifest(inputs, run), inputs, options),
     );

@@ -13,20 +13,29 @@ import { getChartFileText, packSubcharts } from "./chartFiles.ts";
 import { withHelmProgram } from "./helmVersion.ts";
 import { plansHooks } from "./hooks.ts";
 import type { HelmInputs, HelmResult, HelmRunChanges } from "./model.ts";
+import { reuseOrRun, type SharedHelmRuns } from "./sharedRuns.ts";
 import { stdinLayerName } from "./storedValues.ts";
 import { editTemplate } from "./templateSyntax.ts";
 import { isValuesSchemaFile, makeOfflineSchema } from "./valuesSchema.ts";
 
-/** Runs Helm and returns its output or its failure. The promise rejects only if the signal aborts. */
-export async function runHelm(inputs: HelmInputs, changes: HelmRunChanges, options: IsolationOptions): Promise<HelmResult> {
+/**
+ * Runs Helm and returns its output or its failure. The promise rejects only if the signal aborts. Pass `sharedRuns` only if every run with
+ * these inputs has the same output.
+ */
+export async function runHelm(
+  inputs: HelmInputs,
+  changes: HelmRunChanges,
+  options: IsolationOptions,
+  sharedRuns?: SharedHelmRuns,
+): Promise<HelmResult> {
   const { signal, maxMs } = options;
   const tool = await findTool("helm", withHelmProgram(options, inputs.release.helm?.program));
   if ("problem" in tool) return { stderr: "", notRunReason: tool.problem };
   const args = createArguments(inputs, changes);
   const stdinText = changes.values?.get(stdinLayerName) ?? inputs.layers.find(({ name }) => name === stdinLayerName)?.content;
-  const result = await withPrivateFolder(createHelmInputFiles(inputs, changes), (folder) =>
-    runIsolated(tool, args, folder, { ...options, input: stdinText }),
-  );
+  const files = createHelmInputFiles(inputs, changes);
+  const run = () => withPrivateFolder(files, (folder) => runIsolated(tool, args, folder, { ...options, input: stdinText }));
+  const result = await (sharedRuns ? reuseOrRun(sharedRuns, { program: tool.path, args, stdinText, files }, run, signal) : run());
   signal?.throwIfAborted();
   if ("unusable" in result) return { stderr: "", notRunReason: result.unusable };
   if (result.failureCode !== undefined) return { stderr: "", notRunReason: `helm ${describeProgramFailure(result.failureCode, maxMs)}` };

@@ -50,18 +50,19 @@ test("a finding at an object's kind needs no second run of kustomize", async () 
   expect(countRuns()).toBe(1);
 });
 
-test("a chart that does not apply itself is not traced", async () => {
-  const application = `apiVersion: argoproj.io/v1alpha1
+const application = `apiVersion: argoproj.io/v1alpha1
 kind: Application
 metadata: {name: web, namespace: argocd}
 spec:
   source: {repoURL: "https://git.example.org/ops/platform.git", path: web}
   destination: {namespace: shop}
 `;
-  const script = 'echo ---; echo "# Source: apps/templates/web.yaml"; /bin/cat chart/templates/web.yaml';
-  const { PATH, countRuns } = createCountedProgram("helm", script);
-  const chart = { "apps/Chart.yaml": "apiVersion: v2\nname: apps\nversion: 1.0.0\n", "apps/templates/web.yaml": application };
-  await openCatalog({ ...chart, "web/settings.yaml": configMap("settings") }, { env: { PATH } });
+const chartOfApplications = { "apps/Chart.yaml": "apiVersion: v2\nname: apps\nversion: 1.0.0\n", "apps/templates/web.yaml": application };
+const printApplicationScript = 'echo ---; echo "# Source: apps/templates/web.yaml"; /bin/cat chart/templates/web.yaml';
+
+test("a chart that does not apply itself is not traced", async () => {
+  const { PATH, countRuns } = createCountedProgram("helm", printApplicationScript);
+  await openCatalog({ ...chartOfApplications, "web/settings.yaml": configMap("settings") }, { env: { PATH } });
   expect(countRuns()).toBe(1);
 });
 
@@ -104,4 +105,14 @@ test("base and head share the parse of a kustomization that the change does not 
   const { stderr } = await cli("check -R -f . --changed-since HEAD", { cwd: root, client: createFakeCluster().cluster });
   expect(stderr).toContain("affect 1 apply unit");
   expect(readDocuments.mock.calls.filter(([text]) => text === kustomization)).toHaveLength(1);
+});
+
+test("base and head share the runs of Helm that discover the units of an unchanged chart", async () => {
+  const { PATH, countRuns } = createCountedProgram("helm", printApplicationScript);
+  const { root, write } = repositoryWith({ ...chartOfApplications, "web/settings.yaml": configMap("settings") });
+  write("README.md", "# Platform\n");
+  const variables = { PATH: [PATH, process.env.PATH].join(path.delimiter) };
+  const { stderr } = await cli("check -R -f web --changed-since HEAD", { cwd: root, client: createFakeCluster().cluster, variables });
+  expect(stderr).toContain("affect 0 apply units");
+  expect(countRuns()).toBe(1);
 });
