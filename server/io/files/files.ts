@@ -6,7 +6,7 @@ import { stringAt, type Value } from "../../../shared/fieldpath/value.ts";
 import type { UndeployedFile } from "../../../shared/manifest/model.ts";
 import type { CustomKind } from "../../../shared/schema/fromCrd.ts";
 import { isSameJson } from "../caching/graph.ts";
-import { findGlobProblem, getDisplayName, isWithin, listFolderAndAncestors, matchesAnyGlob } from "./findFiles.ts";
+import { findGlobProblem, type GlobScope, getDisplayName, isWithin, listFolderAndAncestors, matchesAnyGlob } from "./findFiles.ts";
 import { type AppliedFolder, createAppliedFolderFinder, findChartDeclarations } from "./index/appliedFolders.ts";
 import { type CrdWithFile, createWorkspaceCrdIndex, findKindInCrds } from "./index/customKinds.ts";
 import type { ApplyDeclaration, ApplyDeclarationReader } from "./index/declarations.ts";
@@ -133,8 +133,11 @@ export function createWorkspaceFiles(initialOptions: WorkspaceFilesOptions): Wor
   const customKinds = createWorkspaceCrdIndex(onUnread, getUnsavedText);
   const explicitKindCache = new Map<string, CustomKind | undefined>();
   const listLiveGlobs = (): readonly string[] => options.liveGlobs.slice(0, maxSavedObjectGlobs);
-  const isSavedLive = (file: string): boolean =>
-    matchesAnyGlob(file, { globs: listLiveGlobs(), roots: options.roots, allowedRoots: getConfiningRoots() });
+  let savedLiveScope: GlobScope | undefined;
+  function isSavedLive(file: string): boolean {
+    savedLiveScope ??= { globs: listLiveGlobs(), roots: options.roots, allowedRoots: getConfiningRoots() };
+    return matchesAnyGlob(file, savedLiveScope);
+  }
   const index = createRepositoryIndex({
     getDeclarationReaders: () => options.deployers ?? [],
     kustomizations,
@@ -210,6 +213,7 @@ export function createWorkspaceFiles(initialOptions: WorkspaceFilesOptions): Wor
     ...projectConfigs,
     configure(changes) {
       options = { ...options, ...changes };
+      savedLiveScope = undefined;
       explicitKindCache.clear();
       caches = createCaches();
     },

@@ -1,5 +1,6 @@
 /** Glob search and path helpers. The search skips folders that hold none of the workspace's own manifests, and is bounded in size. */
 import path from "node:path";
+import { memoize } from "../../../shared/fieldpath/collections.ts";
 import { findGlobLimitError, getGlobBaseFolder, parseGlob } from "../../../shared/manifest/glob.ts";
 import { getErrorCode, limitExceededCode, listFolder, pathExistsSync, resolveRealPath, type UnreadableFileHandler } from "./regularFile.ts";
 
@@ -24,10 +25,13 @@ export async function findMatchingFiles(scope: GlobScope, onUnread: UnreadableFi
   return [...matchingFiles].sort();
 }
 
+/** Memoized, because each of thousands of files is tested against the same scope. */
+const parseAllowedGlobs = memoize((scope: GlobScope) => resolveAllowedGlobs(scope).map(parseGlob));
+
 /** Whether a file's path matches one of the globs, without looking at the disk. */
 export function matchesAnyGlob(file: string, scope: GlobScope): boolean {
   const slashPath = toSlashes(path.resolve(file));
-  return resolveAllowedGlobs(scope).some((glob) => parseGlob(glob).test(slashPath));
+  return parseAllowedGlobs(scope).some((glob) => glob.test(slashPath));
 }
 
 /** Whether `findMatchingFiles` would return this file if it existed. */

@@ -6,6 +6,7 @@ import * as checks from "../../../../server/checks/rules/check.ts";
 import type { JsonReport } from "../../../../server/cli/jsonReport.ts";
 import type { Cluster } from "../../../../server/io/cluster/ports.ts";
 import { maxBatchDocuments } from "../../../../server/unit/openFiles/documentCache.ts";
+import * as globs from "../../../../shared/manifest/glob.ts";
 import * as kubectlValues from "../../../../shared/manifest/kubectlValues.ts";
 import * as parsing from "../../../../shared/manifest/parseDocument.ts";
 import { configMap, openCatalog } from "../../../support/catalog.ts";
@@ -115,4 +116,11 @@ test("base and head share the runs of Helm that discover the units of an unchang
   const { stderr } = await cli("check -R -f web --changed-since HEAD", { cwd: root, client: createFakeCluster().cluster, variables });
   expect(stderr).toContain("affect 0 apply units");
   expect(countRuns()).toBe(1);
+});
+
+test("the globs of saved objects are not parsed again for each file", async () => {
+  const { root } = folderWith({ ...overlayFiles, ...createFiles(50, (name) => configMap(name)) });
+  const parseGlob = vi.spyOn(globs, "parseGlob");
+  expect((await cli("check -f app --live live", { cwd: root })).stdout).toContain("50 objects");
+  expect(parseGlob.mock.calls.length).toBeLessThan(25);
 });
