@@ -4,12 +4,12 @@
  * Counterpart in Go: UnmarshalJSON of resource.Quantity, meta/v1 Time and MicroTime, intstr.IntOrString.
  */
 import { printJsonNumber } from "../fieldpath/json.ts";
-import type { FieldPath } from "../fieldpath/pathElement.ts";
+import { type FieldPath, field, type PathElement } from "../fieldpath/pathElement.ts";
 import { quoteAsGo } from "../fieldpath/printPath.ts";
-import type { Value } from "../fieldpath/value.ts";
+import { isList, isMap, type Value } from "../fieldpath/value.ts";
 import type { SchemaType } from "../schema/model.ts";
-import { resolveSchemaType } from "../schema/resolve.ts";
-import { listValueChildren } from "../typed/atPath.ts";
+import { getFieldType, getListItemType, resolveSchemaType } from "../schema/resolve.ts";
+import { listItemPathElements } from "../typed/listItem.ts";
 
 /** An unparsable value and Go's error message. */
 export interface UnparsableValue {
@@ -29,9 +29,19 @@ export function findUnparsableValues(value: Value, type: SchemaType): readonly U
   }
   if (atom?.scalar !== undefined) return [];
   const found: UnparsableValue[] = [];
-  for (const child of listValueChildren(value, type))
-    for (const { path, reason } of child.type ? findUnparsableValues(child.value, child.type) : [])
-      found.push({ path: [child.element, ...path], reason });
+  // Path elements are built only for what is found, since nearly every value parses.
+  if (isMap(value))
+    value.forEach((child, name) => {
+      const childType = getFieldType(type, name);
+      if (childType === undefined) return;
+      for (const { path, reason } of findUnparsableValues(child, childType)) found.push({ path: [field(name), ...path], reason });
+    });
+  const itemType = isList(value) ? getListItemType(type) : undefined;
+  if (isList(value) && itemType !== undefined)
+    value.forEach((item, index) => {
+      for (const { path, reason } of findUnparsableValues(item, itemType))
+        found.push({ path: [listItemPathElements(value, type)[index] as PathElement, ...path], reason });
+    });
   return found;
 }
 
