@@ -3,10 +3,10 @@
  * different items.
  */
 import { equalValues } from "../../fieldpath/compare.ts";
-import type { FieldPath, PathElement } from "../../fieldpath/pathElement.ts";
-import type { Value } from "../../fieldpath/value.ts";
+import { type FieldPath, field, type PathElement } from "../../fieldpath/pathElement.ts";
+import { isCollection, isMap, type Value } from "../../fieldpath/value.ts";
 import type { SchemaType } from "../../schema/model.ts";
-import { resolveSchemaType } from "../../schema/resolve.ts";
+import { getFieldType, resolveSchemaType } from "../../schema/resolve.ts";
 import { listValueChildren, type MapFieldOrListItem, valueAtPath } from "../../typed/atPath.ts";
 import { getUpToDateLiveObject, type Snapshot } from "../snapshot.ts";
 
@@ -26,6 +26,12 @@ export function findIncompleteMergeKeys({ object, kind, live }: Snapshot): reado
   const partialKeys: ItemWithIncompleteMergeKey[] = [];
   const visit = (value: Value, type: SchemaType | undefined, path: FieldPath): void => {
     if (type === undefined) return;
+    if (isMap(value)) {
+      value.forEach((child, name) => {
+        if (isCollection(child)) visit(child, getFieldType(type, name), [...path, field(name)]);
+      });
+      return;
+    }
     const children = listValueChildren(value, type);
     const manifestItems = listKeyElements(children);
     const incompleteItems = manifestItems.filter(({ keys }) => keys.length < (resolveSchemaType(type)?.list?.keys.length ?? 0));
