@@ -1,4 +1,5 @@
 /** The table of references between objects: what an object needs, and what it offers. Findings and navigation both read it. */
+import { getOrCompute } from "../fieldpath/collections.ts";
 import { asMap, isList, isMap, listAt, listScalars, stringAt, type Value, valueAt } from "../fieldpath/value.ts";
 
 /** An object as a reference names it. `pointer` is the JSON pointer of the field that holds the name. */
@@ -129,15 +130,18 @@ export interface SelectedField {
   readonly pointer: string;
 }
 
+/** The paths of the tables, split. They are looked up in every object. */
+const stepsByPath = new Map<string, readonly string[]>();
+
 /** Lists the fields at a path such as "spec/ports/*". */
 export function selectFields(root: Value, path: string, rootPointer = ""): readonly SelectedField[] {
-  const steps = path.split("/");
+  const steps = getOrCompute(stepsByPath, path, () => path.split("/"));
   const fields: SelectedField[] = [];
   function visit(value: Value, pointer: string, depth: number): void {
     const step = steps[depth];
     if (step === undefined) fields.push({ value, pointer });
     else if (step !== "*") {
-      const child = valueAt(value, step) ?? null;
+      const child = isMap(value) ? (value.get(step) ?? null) : null;
       if (child !== null) visit(child, `${pointer}/${step}`, depth + 1);
     } else if (isList(value)) for (const [index, item] of value.entries()) visit(item, `${pointer}/${index}`, depth + 1);
   }
