@@ -69,12 +69,19 @@ export function buildChangesTree(changes: Changes): ChangesTree | undefined {
       { outcome: "notChecked", description: notChecked[0]?.description ?? "" },
       notChecked,
     ),
-    ...createGroup("old", describeOldProblems(oldProblems.length), {}, oldProblems),
+    ...createGroup("old", labelOldProblems(oldProblems), {}, oldProblems),
     ...(isSimulated ? [buildClusterNode(plans[0], clusterProblem)] : []),
     ...(comparisons.some(({ coversOnlyUnpushed }) => coversOnlyUnpushed) ? [chooseBaseNode] : []),
     ...(allPlans.length === 0 && !isOutdated ? [checkWorkspaceNode] : []),
   ];
   return { header: toSanitizedLine(header), harmCount: harms.length, nodes: makeIdsUnique(nodes) };
+}
+
+/** Names the file, since a bare count would be taken for that of the file beside the view. */
+function labelOldProblems(nodes: readonly OwnershipTreeNode[]): string {
+  const [uri, otherUri] = new Set(nodes.flatMap(({ source }) => source?.uri ?? []));
+  const count = describeOldProblems(nodes.length);
+  return uri === undefined || otherUri !== undefined ? count : `${path.basename(decodeURIComponent(uri))}: ${count}`;
 }
 
 function buildClusterNode(plan: Plan | undefined, clusterProblem: string | undefined): OwnershipTreeNode {
@@ -97,7 +104,7 @@ const chooseBaseNode = createNote("base", "Choose Base…", {
   icon: "run",
   runs: "chooseBase",
 });
-const checkWorkspaceNode = createNote("check", "Check Workspace", { description: "plan every unit", icon: "run", runs: "checkWorkspace" });
+const checkWorkspaceNode = createNote("check", "Check Workspace", { description: "also unchanged files", icon: "run", runs: "checkWorkspace" });
 
 function createGroup(
   id: string,

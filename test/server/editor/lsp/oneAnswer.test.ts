@@ -30,7 +30,7 @@ function start(files: Readonly<Record<string, string>> = {}): Promise<EditedRepo
 test("solving a conflict does not make the folder's other conflicts mine", async () => {
   const { type, viewWith, getTree, getStatus, getLenses, getProblems, editor } = await start();
   await type("plain/web.yaml", "replicas: 3", "replicas: 5");
-  expect(await viewWith("already there")).toMatch(/\nNo object changes\n1 problem was already there\n {2}.*\(api.yaml:7\)$/);
+  expect(await viewWith("already there")).toMatch(/\nNo object changes\napi.yaml: 1 problem was already there\n {2}.*\(api.yaml:7\)$/);
   expect((await getTree())?.harmCount).toBe(0);
   expect(await getStatus("plain/web.yaml")).toMatchObject({ icon: "unchanged", text: expect.stringMatching(/^no change/) });
   expect(await getLenses("plain/web.yaml")).toEqual(["1: Apply would change nothing"]);
