@@ -12,6 +12,8 @@ import { deployment } from "../cluster/scenarios/deployments.ts";
 import { startServer, type TestServer } from "../cluster/server.ts";
 import type { Actions } from "./bridge.ts";
 import { prepareCharts } from "./chartsWorkspace.ts";
+import { prepareDay } from "./dayWorkspace.ts";
+import { commitAll, pretendPushed } from "./git.ts";
 import { prepareRemote } from "./remoteWorkspace.ts";
 import { prepareViews } from "./viewsWorkspace.ts";
 
@@ -189,7 +191,11 @@ const withTools = (suite: string, fill: typeof prepareViews): Launch => ({
     const { folder, url, kubeconfig, kubectlPath, authority } = server;
     const address = JSON.stringify({ folder, url, kubeconfig, kubectlPath, authority });
     const programs = [helmFolder, path.dirname(kubectlPath), process.env.PATH].join(path.delimiter);
-    return { env: { KUBECONFIG: kubeconfig, EDITOR_TEST_CLUSTER: address, PATH: programs }, done: () => server.stop() };
+    return {
+      env: { KUBECONFIG: kubeconfig, EDITOR_TEST_CLUSTER: address, PATH: programs },
+      actions: absence(server),
+      done: () => server.stop(),
+    };
   },
 });
 
@@ -207,8 +213,7 @@ const changes: Launch = {
   prepare: async ({ workspace, aside }) => {
     cpSync(path.join(repository, "test/data/causes"), workspace, { recursive: true });
     commitAll(workspace);
-    execFileSync("git", ["remote", "add", "origin", "https://git.example.com/acme/gitops.git"], { cwd: workspace });
-    execFileSync("git", ["update-ref", "refs/remotes/origin/main", "HEAD"], { cwd: workspace });
+    pretendPushed(workspace, "https://git.example.com/acme/gitops.git");
     return { env: { KUBECONFIG: path.join(aside, "none") } };
   },
 };
@@ -220,8 +225,7 @@ const start: Launch = {
   prepare: async ({ workspace, aside }) => {
     cpSync(path.join(repository, "test/data/ledger"), workspace, { recursive: true });
     commitAll(workspace);
-    execFileSync("git", ["remote", "add", "origin", "https://git.example.com/acme/platform.git"], { cwd: workspace });
-    execFileSync("git", ["update-ref", "refs/remotes/origin/main", "HEAD"], { cwd: workspace });
+    pretendPushed(workspace, "https://git.example.com/acme/platform.git");
     const server = createServer((socket) => socket.destroy()).listen(0, "127.0.0.1");
     await once(server, "listening");
     const cluster = { server: `http://127.0.0.1:${(server.address() as AddressInfo).port}` };
@@ -232,15 +236,6 @@ const start: Launch = {
     return { env: { KUBECONFIG: kubeconfig, EDITOR_TEST_PROGRESS: progress }, done: async () => void server.close() };
   },
 };
-
-function commitAll(cwd: string): void {
-  for (const args of [
-    ["init", "--quiet", "--initial-branch=main"],
-    ["add", "."],
-    ["commit", "--quiet", "--message=First"],
-  ])
-    execFileSync("git", ["-c", "user.name=t", "-c", "user.email=t@example.test", ...args], { cwd });
-}
 
 /** The examples in a Git repository with a change, beside the language server of the YAML extension. */
 const neighbours: Launch = {
@@ -311,6 +306,7 @@ export const launches: readonly Launch[] = [
   { suite: "remote", trusted: true, prepare: prepareRemote },
   withTools("views", prepareViews),
   withTools("charts", prepareCharts),
+  withTools("day", prepareDay),
 ];
 
 /** Applies a file to a new server, and returns the created object as JSON. */

@@ -3,7 +3,7 @@
  * Ends with "N passed, N failed"; a missing prerequisite, a launch that breaks or a suite that stops counts as failed.
  * `node test/editor/run.ts [--vscode=VERSION] [SUITE…]` runs only those, in a desktop VS Code of that version ("oldest" is the oldest that
  * the extension supports, "stable" the newest); without a version in code-server, which needs no download but npm's. Pictures are kept in
- * out/screenshots.
+ * out/screenshots. `EDITOR_TEST_STEPS=REGEXP` runs only the steps whose names match; a step may need earlier ones, such as connecting.
  */
 import { execFileSync } from "node:child_process";
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";

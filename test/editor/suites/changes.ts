@@ -1,19 +1,13 @@
 /** The user's Git changes: first without a cluster and without an open file, then with saved live objects. */
 import assert from "node:assert/strict";
 import * as vscode from "vscode";
-import { open, pictures, placeOf, squiggles, statusItem, workspaceFile } from "./editor.ts";
+import { open, pictures, replace, squiggles, statusItem, workspaceFile } from "./editor.ts";
 import { click, shows, statusBar, textsOf } from "./page.ts";
 import { eventually, suite } from "./suite.ts";
 
 const treeRow = ".sidebar .monaco-list-row";
 const lens = ".codelens-decoration";
 const { executeCommand } = vscode.commands;
-
-async function replace(document: vscode.TextDocument, from: string, to: string): Promise<void> {
-  const [edit, start] = [new vscode.WorkspaceEdit(), document.offsetAt(placeOf(document, from))];
-  edit.replace(document.uri, new vscode.Range(document.positionAt(start), document.positionAt(start + from.length)), to);
-  assert.ok(await vscode.workspace.applyEdit(edit));
-}
 
 async function rename(from: string, to: string): Promise<void> {
   const edit = new vscode.WorkspaceEdit();

@@ -1,6 +1,8 @@
 /** What the tests do in the editor. */
+import assert from "node:assert/strict";
 import path from "node:path";
 import * as vscode from "vscode";
+import { runGit } from "../git.ts";
 import { click, hoverOver, picture, press, shows, standsStill, textOf, type } from "./page.ts";
 import { eventually } from "./suite.ts";
 
@@ -22,6 +24,15 @@ export async function open(file: string): Promise<vscode.TextDocument> {
 export async function writeFile(file: string, text: string): Promise<void> {
   await vscode.workspace.fs.writeFile(workspaceFile(file), new TextEncoder().encode(text));
 }
+
+/** Replaces the first occurrence of a text, without saving. */
+export async function replace(document: vscode.TextDocument, from: string, to: string): Promise<void> {
+  const [edit, start] = [new vscode.WorkspaceEdit(), document.offsetAt(placeOf(document, from))];
+  edit.replace(document.uri, new vscode.Range(document.positionAt(start), document.positionAt(start + from.length)), to);
+  assert.ok(await vscode.workspace.applyEdit(edit));
+}
+
+export const git = (...args: readonly string[]): void => runGit(workspaceFile("").fsPath, ...args);
 
 /** Our findings as "line: text under the squiggle", 1-based, in order. */
 export function squiggles(document: vscode.TextDocument): string[] {

@@ -1,10 +1,9 @@
 /** What starts the server, and the first commands. The server starts once per window, so the window is reloaded between the parts. */
 import assert from "node:assert/strict";
-import { execFileSync } from "node:child_process";
 import { readFileSync, writeFileSync } from "node:fs";
 import { env } from "node:process";
 import * as vscode from "vscode";
-import { agreeToConnect, extensionId, open, placeOf, row, squiggles, typeInMenu, workspaceFile } from "./editor.ts";
+import { agreeToConnect, extensionId, git, open, placeOf, row, squiggles, typeInMenu } from "./editor.ts";
 import { click, hides, picture, shows, statusBar, textsOf } from "./page.ts";
 import { eventually, suite, type Tests } from "./suite.ts";
 
@@ -13,10 +12,6 @@ const kustomization = "flux/apps/ledger/prod/kustomization.yaml";
 const entry = "  - backups.yaml\n";
 const treeRow = ".sidebar .monaco-list-row";
 const dialog = ".monaco-dialog-box";
-
-function git(...args: readonly string[]): void {
-  execFileSync("git", ["-c", "user.name=t", "-c", "user.email=t@example.test", ...args], { cwd: workspaceFile("").fsPath });
-}
 
 const showsLoss = (): Promise<void> =>
   eventually("the loss", async () => assert.match(await statusBar(), /data loss: claim ledger\/ledger-backups/));

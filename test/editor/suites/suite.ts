@@ -1,10 +1,14 @@
 /** A minimal test runner for the extension host of a real editor. */
 import { performance } from "node:perf_hooks";
+import { env } from "node:process";
 import { commands, ViewColumn, window, workspace } from "vscode";
 import { patience, picture, report } from "./page.ts";
 
 /** Longer than one step may take. */
 const testMs = 180_000;
+
+/** The names of the tests to run. */
+const wanted = new RegExp(env.EDITOR_TEST_STEPS ?? "");
 
 export type Tests = Readonly<Record<string, () => Promise<void>>>;
 
@@ -12,6 +16,7 @@ export type Tests = Readonly<Record<string, () => Promise<void>>>;
 export function suite(tests: Tests): () => Promise<void> {
   return async () => {
     for (const [name, test] of Object.entries(tests)) {
+      if (!wanted.test(name)) continue;
       await commands.executeCommand("workbench.action.closeQuickOpen");
       await commands.executeCommand("workbench.action.closeAllEditors");
       const start = performance.now();

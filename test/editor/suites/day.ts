@@ -1,0 +1,241 @@
+/** A working day in one repository: losses of data without a cluster, old conflicts with one, and fixes that end in a real apply. */
+import assert from "node:assert/strict";
+import { exec } from "node:child_process";
+import { readFileSync } from "node:fs";
+import { promisify } from "node:util";
+import * as vscode from "vscode";
+import {
+  agreeToConnect,
+  findings,
+  fixes,
+  git,
+  open,
+  openHover,
+  openQuickFixes,
+  replace,
+  settle,
+  statusItem,
+  workspaceFile,
+  writeFile,
+} from "./editor.ts";
+import { click, hides, picture, press, serverLeaves, serverReturns, shows, statusBar, textsOf } from "./page.ts";
+import { lens } from "./preview.ts";
+import { eventually, suite } from "./suite.ts";
+
+const { executeCommand } = vscode.commands;
+const treeRow = ".sidebar .monaco-list-row";
+const badge = '.activitybar .action-item:has([aria-label^="Field Ownership"]) .badge-content';
+const fixRow = ".action-widget .monaco-list-row";
+const heading = ".part.panel .message";
+
+const readFromDisk = (file: string): string => readFileSync(workspaceFile(file).fsPath, "utf8");
+const runInShell = async (command: string): Promise<string> => (await promisify(exec)(command, { cwd: workspaceFile("").fsPath })).stdout;
+const showsStatus = (pattern: RegExp): Promise<void> => eventually("the status", async () => assert.match(await statusBar(), pattern));
+
+function listConflicts(file: string): readonly string[] {
+  const errors = vscode.languages
+    .getDiagnostics(workspaceFile(file))
+    .filter(({ severity }) => severity === vscode.DiagnosticSeverity.Error);
+  return errors.map(({ message }) => message).sort();
+}
+
+/** Chooses a quick fix by keyboard, as the menu ignores a mouse that has not moved within it. */
+async function chooseQuickFix(document: vscode.TextDocument, text: string, title: string, pictureName: string): Promise<void> {
+  await eventually(title, async () => (await fixes(document, text)).some((fix) => fix.title.includes(title)));
+  await openQuickFixes(document, text, "");
+  await picture(pictureName);
+  const titles = await textsOf(`${fixRow}.action`);
+  await press(
+    ...titles
+      .slice(
+        0,
+        titles.findIndex((each) => each.includes(title)),
+      )
+      .map(() => "ArrowDown"),
+  );
+  await shows(`${fixRow}.focused`, title);
+  await press("Enter");
+}
+
+interface Job {
+  /** The name of the Deployment. */
+  readonly name: string;
+  /** The file and the text that set `replicas`. */
+  readonly replicasAt: readonly [file: string, text: string];
+  /** The file in which the command is run. */
+  readonly fixedFrom: string;
+  readonly deployCommand: string;
+}
+
+async function hoverFixAndApply({ name, replicasAt: [file, text], fixedFrom, deployCommand }: Job): Promise<void> {
+  const document = await open(file);
+  await showsStatus(/3 apply conflicts/);
+  await eventually("the squiggle", () => findings(document).some(({ range }) => document.getText(range) === text));
+  await openHover(document, text, "kube-controller-manager");
+  await picture(`day-${name}-hover`);
+  await press("Escape");
+  await assert.rejects(runInShell(deployCommand), /3 conflicts/);
+
+  await open(fixedFrom);
+  await executeCommand("fieldOwnership.removeUnownedFields");
+  await shows(heading, "will succeed");
+  for (const field of ["replicas", "cpu", "tolerations"]) await shows(".part.panel .monaco-list-row", field);
+  await shows(".editor.modified .view-line", "spot");
+  await picture(`day-${name}-remove`);
+  await click(".part.panel .action-label", "Write Ticked Edits");
+  await hides(heading, "will succeed");
+  await vscode.workspace.saveAll();
+  await showsStatus(/no change/);
+  await picture(`day-${name}-fixed`);
+
+  await runInShell(deployCommand);
+  const fields = "{.spec.replicas} {.spec.template.spec.containers[0].resources.requests.cpu} {.spec.template.spec.tolerations[*].key}";
+  assert.equal(await runInShell(`kubectl get deployment/${name} -n shop -o 'jsonpath=${fields}'`), "5 250m dedicated spot");
+}
+
+export const run: () => Promise<void> = suite({
+  "the first Show Changes shows a loss while no file is open, and its row leads to the undo": async () => {
+    await executeCommand("fieldOwnership.showChanges");
+    await vscode.workspace.getConfiguration().update("workbench.activityBar.location", "default", vscode.ConfigurationTarget.Global);
+    await shows(treeRow, "Data loss: claim ledger/ledger-backups");
+    await shows(badge, "1");
+    await picture("day-show-changes");
+    await click(treeRow, "Data loss");
+    await shows(lens, "Data loss");
+    const document = await open("flux/apps/ledger/prod/kustomization.yaml");
+    const { range } = await eventually("the squiggle", () => findings(document)[0] ?? false);
+    await chooseQuickFix(document, document.getText(range), "Undo this change", "day-entry-undo");
+    await shows(treeRow, "No changes");
+    await document.save();
+  },
+
+  "a renamed release loses its old claim, once, and the first quick fix undoes that": async () => {
+    const document = await open("flux/apps/queue/release.yaml");
+    await replace(document, "releaseName: queue", "releaseName: broker");
+    await showsStatus(/^data loss: claim queue\/queue-spool ·/);
+    await shows(lens, "Data loss: claim queue/queue-spool · Preview");
+    await shows(treeRow, "Data loss: claim queue/queue-spool");
+    await openHover(document, "releaseName", "PersistentVolumeClaim queue/queue-spool");
+    await picture("day-release-hover");
+    await press("Escape");
+    await openQuickFixes(document, "releaseName", "Undo this change");
+    await press("Enter");
+    await shows(treeRow, "No changes");
+    assert.equal(document.getText(), readFromDisk("flux/apps/queue/release.yaml"));
+  },
+
+  "a pushed branch is compared with the branch that it came from": async () => {
+    const file = "argo/apps/forum.yaml";
+    git("update-ref", "refs/remotes/origin/develop", "HEAD");
+    git("update-ref", "-d", "refs/remotes/origin/main");
+    git("branch", "--move", "develop");
+    git("switch", "--quiet", "--create", "work");
+    git("config", "branch.work.vscode-merge-base", "origin/develop");
+    await writeFile(file, readFromDisk(file).replace("namespace: forum", "namespace: boards"));
+    git("commit", "--quiet", "--all", "--message=Move the forum");
+    git("update-ref", "refs/remotes/origin/work", "HEAD");
+    git("branch", "--quiet", "--set-upstream-to=origin/work");
+    const document = await open(file);
+    await shows(".sidebar .message", "since origin/develop");
+    await shows(treeRow, "Data loss: claim forum/uploads");
+    await shows(lens, "Data loss: claim forum/uploads");
+    await settle(document);
+    await picture("day-pushed-branch");
+    git("switch", "--quiet", "develop");
+    await shows(treeRow, "No changes");
+  },
+
+  "solving one old conflict counts none of the others as mine": async () => {
+    const document = await open("plain/policy.yaml");
+    await shows(statusItem, "not connected");
+    void executeCommand("fieldOwnership.connect");
+    await agreeToConnect("admin");
+    await showsStatus(/1 apply conflict/);
+    await chooseQuickFix(document, "ingress", "Use the live value of ingress", "day-old-conflict");
+    await shows(treeRow, "3 problems were already there");
+    await showsStatus(/no change/);
+    await hides(badge, "");
+    await settle(document);
+    await picture("day-old-conflict-solved");
+  },
+
+  "merged items follow the style of their neighbours": async () => {
+    const policy = await open("plain/policy.yaml");
+    await replace(policy, "ledger", "refunds");
+    await chooseQuickFix(policy, "ingress", "Merge: add", "day-merge");
+    await eventually("the item", () =>
+      assert.match(policy.getText(), /^ {4}- from: \[\{podSelector: \{matchLabels: \{app: scraper\}\}\}\]$/m),
+    );
+    const placement = await open("pay/prod/placement.yaml");
+    await chooseQuickFix(placement, "tolerations", "Use the live value of tolerations", "day-patch-live-value");
+    await eventually("the item", () => assert.match(placement.getText(), /^ {6}- \{key: spot, operator: Exists, effect: NoSchedule\}$/m));
+  },
+
+  "opening a file neither changes its advice nor doubles a squiggle, even after a discarded edit": async () => {
+    const [file, original] = ["plain/cart.yaml", readFromDisk("plain/cart.yaml")];
+    await writeFile(file, original.replace("value: shop", "value: post"));
+    const edited = await open(file);
+    await eventually("the edit", () => edited.getText().includes("value: post") && findings(edited).length > 0);
+    await settle(edited);
+    await executeCommand("workbench.action.closeAllEditors");
+    await writeFile(file, original.replace("cart:1.0.0", "cart:1.0.1"));
+    await shows(treeRow, "Your change is blocked by 3 problems that were already there");
+    await eventually("the problems", () =>
+      assert.deepEqual([listConflicts(file).length, listConflicts("plain/policy.yaml").length], [3, 1]),
+    );
+    for (const name of ["plain/policy.yaml", file]) {
+      const [whileClosed, whileOpen] = [listConflicts(name), [] as (readonly string[])[]];
+      const listener = vscode.languages.onDidChangeDiagnostics(({ uris }) => {
+        if (uris.some(({ path }) => path.endsWith(name))) whileOpen.push(listConflicts(name));
+      });
+      await settle(await open(name));
+      await eventually("the file's own diagnostics", () => whileOpen.length > 0);
+      listener.dispose();
+      for (const messages of whileOpen) assert.deepEqual(messages, whileClosed);
+    }
+    await picture("day-blocked");
+    await writeFile(file, original);
+    await shows(treeRow, "No changes");
+  },
+
+  "a plain file: from the hover to kubectl apply": () =>
+    hoverFixAndApply({
+      name: "cart",
+      replicasAt: ["plain/cart.yaml", "replicas"],
+      fixedFrom: "plain/cart.yaml",
+      deployCommand: "kubectl apply --server-side -f plain/cart.yaml",
+    }),
+
+  "an overlay, fixed from its base: from the hover to kubectl apply": () =>
+    hoverFixAndApply({
+      name: "pay",
+      replicasAt: ["pay/prod/kustomization.yaml", "count"],
+      fixedFrom: "pay/base/deployment.yaml",
+      deployCommand: "kubectl apply --server-side -k pay/prod",
+    }),
+
+  "a chart: from the hover to helm upgrade": () =>
+    hoverFixAndApply({
+      name: "web",
+      replicasAt: ["web/values-prod.yaml", "replicaCount"],
+      fixedFrom: "web/values-prod.yaml",
+      deployCommand: "helm upgrade web web -n shop -f web/values-prod.yaml",
+    }),
+
+  "a cluster that has stopped hides no loss": async () => {
+    await settle(await open("flux/apps/ledger/base/deployment.yaml"));
+    await serverLeaves();
+    try {
+      const document = await open("flux/apps/ledger/base/kustomization.yaml");
+      await replace(document, "  - claim.yaml\n", "");
+      await showsStatus(/^data loss: claim ledger\/ledger-data .*no cluster/);
+      await shows(treeRow, "Data loss: claim ledger/ledger-data");
+      await shows(".sidebar .message", "no cluster");
+      await eventually("the squiggle", () => findings(document).length > 0);
+      await settle(document);
+      await picture("day-unreachable");
+    } finally {
+      await serverReturns();
+    }
+  },
+});
