@@ -1,7 +1,7 @@
 /** Offers the ways to resolve each conflict in an apply preview, both as code lenses and as a quick pick for keyboard use. */
 import path from "node:path";
 import * as vscode from "vscode";
-import { copyToClipboardCommand } from "../../shared/messages.ts";
+import { type CopyToClipboardParams, copyToClipboardCommand } from "../../shared/messages.ts";
 import { chooseResolutionRequest, type ObjectDiff, type PreviewProblem } from "../../shared/protocol/preview.ts";
 import { revealSource } from "../documents.ts";
 import type { FeatureHost } from "../feature.ts";
@@ -31,8 +31,14 @@ export function registerConflictChoices(host: FeatureHost, previews: ApplyPrevie
   async function applyResolution({ preview, diff, problem }: PreviewConflict, title: string): Promise<void> {
     const result = await host.request(chooseResolutionRequest, { target: preview.target, diff: diff.id, problem: problem.id, title });
     if ("problem" in result) void notify(`${result.problem}.`);
-    if ("copies" in result)
-      await vscode.commands.executeCommand(copyToClipboardCommand, { text: result.copies, runsBeforeApply: "edited" in result });
+    if ("copies" in result) {
+      const params: CopyToClipboardParams = {
+        text: result.copies,
+        runsBeforeApply: "edited" in result,
+        ...("preview" in result && { preview: result.preview }),
+      };
+      await vscode.commands.executeCommand(copyToClipboardCommand, params);
+    }
     if ("edited" in result) editedUrisByPreview.set(preview.id, [...(editedUrisByPreview.get(preview.id) ?? []), ...result.edited]);
     if ("warning" in result) vscode.window.setStatusBarMessage(`$(warning) ${escapeUiText(result.warning)}`, 15_000);
     await previews.refresh();

@@ -1,5 +1,5 @@
 /** Messages for the Preview Apply command, which shows diffs between live objects and their predicted state after the apply. */
-import type { LiveObjectUnavailable, RequestType, TextPosition, TextRange } from "../messages.ts";
+import type { CopyToClipboardParams, LiveObjectUnavailable, RequestType, TextPosition, TextRange } from "../messages.ts";
 
 /** The Preview Apply command. Its optional argument is a `PreviewTarget`; the default is the apply unit of the active editor. */
 export const previewApplyCommand = "fieldOwnership.previewApply";
@@ -70,5 +70,5 @@ export interface ChooseResolutionParams {
 
 export type ChooseResolutionResult =
   | { readonly edited: readonly string[]; readonly copies?: string; readonly warning?: string }
-  | { readonly copies: string }
+  | ({ readonly copies: string } & Pick<CopyToClipboardParams, "preview">)
   | { readonly problem: string };

@@ -10,7 +10,7 @@ import type { Session } from "../session/model.ts";
 import { buildPreview, selectPreviewObjects } from "../views/preview.ts";
 import { toFilePath } from "./editorSettings.ts";
 import { getStore, handleRequest, type LspHandlerContext, requestFailed } from "./feature.ts";
-import { toProtocolEdits } from "./protocol.ts";
+import { toCommandPreview, toProtocolEdits } from "./protocol.ts";
 
 const choiceOutdatedMessage = "This choice is no longer available: the source or the live object has changed";
 
@@ -46,7 +46,8 @@ export function handlePreviews(context: LspHandlerContext): void {
     if (selectedObject === undefined || fix === undefined) return { problem: choiceOutdatedMessage };
     const { refusal, furtherFiles = [] } = fix;
     if (refusal !== undefined) return { problem: toSanitizedLine(refusal) };
-    if (fix.copies !== undefined && fix.edits.length === 0) return { copies: fix.copies };
+    if (fix.copies !== undefined && fix.edits.length === 0)
+      return { copies: fix.copies, ...toCommandPreview(fix.copies, selectedObject.planned.findings) };
     const unitFindings = selectedObject.plan.objects.flatMap(({ findings }) => findings);
     const copies = fix.copies && joinCommandsToRunFirst([fix.copies], unitFindings);
 

@@ -121,7 +121,8 @@ export function toCodeAction(
   client: ClientAbilities,
 ): CodeAction {
   const { title, copies, refusal } = fix;
-  const copyParams: Partial<CopyToClipboardParams> = fix.edits.length > 0 ? { runsBeforeApply: true } : toCommandPreview(fix);
+  const copyParams: Partial<CopyToClipboardParams> =
+    fix.edits.length > 0 ? { runsBeforeApply: true } : toCommandPreview(copies, fix.findings);
   const resolvedDiagnosticKeys = new Set(fix.findings.map((finding) => getDiagnosticKey(toDiagnostic(document, finding))));
   return {
     title: toSanitizedLine(fix.title),
@@ -134,7 +135,11 @@ export function toCodeAction(
   };
 }
 
-function toCommandPreview({ copies, findings }: FileFix): Pick<CopyToClipboardParams, "preview"> {
+/** What the user confirms before the command of one of the findings is copied. */
+export function toCommandPreview(
+  copies: string | undefined,
+  findings: readonly Pick<FileFix["findings"][number], "command">[],
+): Pick<CopyToClipboardParams, "preview"> {
   const command = findings.find((finding) => finding.command?.line === copies)?.command;
   if (command?.preview === undefined) return {};
   return {

@@ -90,6 +90,18 @@ test("force copies a command and edits nothing", async () => {
   });
 });
 
+test("the command that takes over from a former deployer comes with its preview", async () => {
+  const live = JSON.stringify(liveObject()).replace("kube-controller-manager", "Terraform").replace('"subresource":"scale",', "");
+  const config = "paths:\n- {path: web.yaml, manager: team-cd}\n";
+  const workspace = await startWorkspace({ ...plainFiles, "live/web.json": live, ".field-ownership.yaml": config });
+  const shown = await preview(workspace, { uri: await workspace.open("web.yaml") });
+  const { result } = await choose(workspace, shown, "Copy command to take over");
+  expect(result).toMatchObject({
+    copies: expect.stringMatching(/^kubectl patch /),
+    preview: { title: "Copy the command to take over from Terraform?", sentences: expect.arrayContaining([expect.any(String)]) },
+  });
+});
+
 test("a unit shows the objects that change, failures first, and counts the others", async () => {
   const named = (name: string): string => manifest.replace("name: web", `name: ${name}`).replace("  replicas: 3\n", "");
   const workspace = await startWorkspace({
