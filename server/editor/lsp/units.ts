@@ -65,7 +65,10 @@ export function handleUnitViews(context: LspHandlerContext): void {
     return getStore(session).listUnitResults([...tabs, ...previewed]);
   }
 
-  handleRequest(context, changesTreeRequest, null, async (session) => buildChangesTree(getStore(session).getSnapshot().changes) ?? null);
+  handleRequest(context, changesTreeRequest, null, async (session) => {
+    const openFiles = [...context.documents.keys()].map((uri) => ({ uri, file: toFilePath(uri) ?? uri }));
+    return buildChangesTree(await getStore(session).readChanges(openFiles)) ?? null;
+  });
   handleRequest(context, applyUnitTreeRequest, [requestFailedNode], async (session, openFiles) => {
     const units = buildUnitTree(await listResults(session, openFiles));
     const { problem } = getStore(session).getSnapshot().check;

@@ -10,6 +10,8 @@ import type { Changes, ChangesQueries } from "../background/model.ts";
 import { selectFilePlans } from "../views/changes/filePlans.ts";
 import type { FileStanding, PlanSnapshot, PlanWithOrigin, UnitWithPlans } from "./model.ts";
 import {
+  addOwnFailures,
+  addsFailureToChanges,
   chooseUnitPlan,
   findCommitPlan,
   findCoveringPlan,
@@ -27,6 +29,8 @@ export interface PlanStore {
   getSnapshot(): PlanSnapshot;
   /** Decides what stands for an open file. The snapshot is taken last, so it is not older than the file's own plans. */
   readFile(uri: string, file: string): Promise<FileStanding & { readonly snapshot: PlanSnapshot }>;
+  /** Returns the plan of the user's changes, with the failures that only these open files know of. */
+  readChanges(openFiles: readonly { readonly uri: string; readonly file: string }[]): Promise<Changes>;
   /** Lists the results for the units of Check Workspace and of these open files. */
   listUnitResults(uris: readonly string[]): Promise<readonly UnitWithPlans[]>;
   /** Returns the plans that stand for a target, with the details that the request asks for. */
@@ -128,6 +132,15 @@ export function createPlanStore({ session, changes, findOpenText }: StoreSources
       const ownPlans = needsOwnPlans ? await session.getPlans(uri, { objectFindings: false }) : [];
       const snapshot = getSnapshot();
       return { ...findFileStanding(snapshot, file, ownPlans), snapshot };
+    },
+    async readChanges(openFiles) {
+      const failingPlans: Plan[] = [];
+      for (const { uri, file } of openFiles) {
+        if (getSnapshot().changes.isOutdated || !isKnownToCommit(getSnapshot(), file)) continue;
+        const outlines = await session.getPlans(uri, { objectFindings: false });
+        if (outlines.some((plan) => addsFailureToChanges(getSnapshot(), plan))) failingPlans.push(...(await session.getPlans(uri, {})));
+      }
+      return addOwnFailures(getSnapshot(), failingPlans);
     },
     async listUnitResults(uris) {
       await check.refresh();

@@ -13,6 +13,7 @@ import { losesData } from "../../unit/plan/dataLoss.ts";
 import { isForOtherCluster } from "../../unit/plan/otherCluster.ts";
 import { listFindings, summarize } from "../../unit/plan/summary.ts";
 import type { Plan, PlannedObject } from "../../unit/types/plan.ts";
+import type { Changes } from "../background/model.ts";
 import { isHarm, listChangePlans, selectFilePlans } from "../views/changes/filePlans.ts";
 import type { FileStanding, PlanSnapshot } from "./model.ts";
 
@@ -131,15 +132,38 @@ const describeAnswer = memoize((plan: Plan): string => {
   return JSON.stringify([answers.sort(), plan.findings.filter(isHarm).length, plan.decision?.verdict, summarize([plan]).outcome]);
 });
 
-/** Whether an object fails by the open file's plan, and the commit's neither says so nor can rule it out. A loss of data outranks that. */
-function knowsOfFailure({ objects }: Plan, plan: Plan): boolean {
+function knowsOfFailure(ownPlan: Plan, plan: Plan): boolean {
+  return listOwnFailures(ownPlan, plan).length > 0;
+}
+
+/** Lists the objects that fail by the open file's plan, if the commit's neither says so nor can rule it out. A loss of data outranks that. */
+function listOwnFailures({ objects }: Plan, plan: Plan): readonly PlannedObject[] {
   const failing = objects.filter(({ action, verified }) => action === "fail" || verified?.accepted === false);
-  if (failing.length === 0 || isForOtherCluster(plan) || listFindings([plan]).some(losesData)) return false;
+  if (failing.length === 0 || isForOtherCluster(plan) || listFindings([plan]).some(losesData)) return [];
   const plannedById = new Map(plan.objects.map((planned) => [getObjectId(planned.object), planned]));
-  return failing.some(({ object, verified }) => {
+  return failing.filter(({ object, verified }) => {
     const planned = plannedById.get(getObjectId(object));
     return planned?.action !== "fail" && (planned === undefined || verified?.accepted === false || !decidesObject(plan, planned));
   });
+}
+
+/** Whether an open file's plan knows of a failure that the plan of the user's changes lacks. */
+export function addsFailureToChanges({ changes }: PlanSnapshot, ownPlan: Plan): boolean {
+  const changePlan = findCoveringPlan(listChangePlans(changes), ownPlan);
+  return changePlan !== undefined && knowsOfFailure(ownPlan, changePlan);
+}
+
+/** Returns the plan of the user's changes with the failures that only open files know of, such as a rejected dry run. */
+export function addOwnFailures({ changes }: PlanSnapshot, ownPlans: readonly Plan[]): Changes {
+  if (ownPlans.length === 0 || changes.isOutdated) return changes;
+  function addTo(plan: Plan): Plan {
+    const coveredPlans = ownPlans.filter((ownPlan) => findCoveringPlan(listChangePlans(changes), ownPlan) === plan);
+    const failures = coveredPlans.flatMap((ownPlan) => listOwnFailures(ownPlan, plan));
+    const failuresById = new Map(failures.map((planned) => [getObjectId(planned.object), planned]));
+    if (failuresById.size === 0) return plan;
+    return { ...plan, objects: [...failuresById.values(), ...plan.objects.filter(({ object }) => !failuresById.has(getObjectId(object)))] };
+  }
+  return { ...changes, comparisons: changes.comparisons.map((comparison) => ({ ...comparison, plans: comparison.plans.map(addTo) })) };
 }
 
 /** The editor reads only some live objects of a large or hidden file, and does not render the units that a file merely declares. */

@@ -34,7 +34,10 @@ export function buildChangesTree(changes: Changes): ChangesTree | undefined {
     clusterProblem !== undefined || comparisons.some((comparison) => comparison.isSimulated && comparison.plans.length > 0);
   const places = isSimulated ? ["no cluster"] : new Set(plans.flatMap(({ objects }) => objects.flatMap((one) => getPlaceName(one) ?? [])));
   const header = [`since ${formatList([...new Set(comparisons.map(({ ref }) => ref))])}`, ...[...places].slice(0, 2)].join(" · ");
-  const harms = buildFindingNodes(plans, (finding) => isHarm(finding) && !finding.isPreexisting);
+  const harms = [
+    ...buildFindingNodes(plans, (finding) => isHarm(finding) && !finding.isPreexisting),
+    ...plans.flatMap(buildRejectionNodes),
+  ];
   const warnings = buildFindingNodes(
     foldProblems(plans),
     (finding) => finding.severity === "warning" && !isHarm(finding) && !finding.isPreexisting,
@@ -173,6 +176,21 @@ function buildFindingNodes(plans: readonly Plan[], isWanted: (finding: PlanFindi
     });
   });
   return nodes.sort((a, b) => Number(a.outcome === "fail") - Number(b.outcome === "fail"));
+}
+
+/** One node for each object whose dry run the cluster has rejected, although no finding predicts that. */
+function buildRejectionNodes(plan: Plan): readonly OwnershipTreeNode[] {
+  return plan.objects.flatMap((planned) => {
+    const { object, verified, findings, file } = planned;
+    if (verified?.accepted !== false || findings.some(({ severity }) => severity === "error")) return [];
+    const source = toFileLocation(plan, planned);
+    return createNote(`rejected ${getViewObjectId(object)}`, `Apply will fail: the cluster rejected ${object.kind} ${object.name}`, {
+      description: `${path.basename(file)}:${source.range.start.line + 1}`,
+      tooltip: toSanitizedLine(verified.summary),
+      source,
+      outcome: "fail",
+    });
+  });
 }
 
 function buildUnitNode(plan: Plan): readonly OwnershipTreeNode[] {

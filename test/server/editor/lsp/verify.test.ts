@@ -10,7 +10,9 @@ import {
 } from "../../../../shared/messages.ts";
 import { previewApplyCommand } from "../../../../shared/protocol/preview.ts";
 import { type ApiServer, declareDryRuns, startApiServer } from "../../../support/apiServer.ts";
+import { editRepository } from "../../../support/changes.ts";
 import type { LspClient } from "../../../support/lspClient.ts";
+import { repositoryWith } from "../../../support/repository.ts";
 import { liveObject, manifest, objectPath, uri } from "../../../support/shop.ts";
 import { startWire, type WireOptions } from "../../../support/wire.ts";
 
@@ -213,3 +215,24 @@ async function verified(editor: LspClient, params: DocumentPositionParams): Prom
   if ("problem" in asked) throw new Error(asked.problem);
   return editor.connection.sendRequest(dryRunRequest, { ...params, agreed: asked.plan });
 }
+
+test("a rejected dry run of my change is a failure in the Changes view and its badge, until the next edit", async () => {
+  const { server } = await start();
+  const denial = { kind: "Status", status: "Failure", code: 400, message: 'admission webhook "images.example.org" denied the request' };
+  server.answer(dryRun(), { status: 400, body: denial });
+  const repository = repositoryWith({ "web.yaml": manifest.replace("  replicas: 3\n", "") });
+  const settings = { cluster: { connect: "auto", kubeconfig: server.kubeconfig() } };
+  const { editor, uriOf, type, viewWith, getTree } = await editRepository(repository, { settings });
+  await type("web.yaml", "web:1", "web:2");
+  await viewWith("1 to update");
+  const location: DocumentPositionParams = { uri: uriOf("web.yaml"), position: { line: 0, character: 0 } };
+  const proposal = await editor.until(
+    () => editor.connection.sendRequest<DryRunPlanResponse>(dryRunPlanRequest, location),
+    (answer) => "plan" in answer,
+  );
+  await editor.connection.sendRequest(dryRunRequest, { ...location, agreed: "plan" in proposal && proposal.plan });
+  expect(await viewWith("1 will fail")).toContain("Apply will fail: the cluster rejected Deployment web");
+  expect((await getTree())?.harmCount).toBe(1);
+  await type("web.yaml", "web:2", "web:3");
+  expect(await viewWith("1 to update")).not.toContain("fail");
+});
