@@ -105,8 +105,9 @@ export const run: () => Promise<void> = suite({
     const document = await open("flux/apps/ledger/prod/kustomization.yaml");
     const { range } = await eventually("the squiggle", () => findings(document)[0] ?? false);
     await chooseQuickFix(document, document.getText(range), "Undo this change", "day-entry-undo");
-    await shows(treeRow, "No changes");
+    await eventually("the entry", () => document.getText().includes("- backups.yaml"));
     await document.save();
+    await shows(treeRow, "No changes");
   },
 
   "a renamed release loses its old claim, once, and the first quick fix undoes that": async () => {
