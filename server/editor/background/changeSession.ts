@@ -15,11 +15,12 @@ import { checkingStatus, describeStandingStatus } from "../queries/changeStatus.
 import type { Session } from "../session/model.ts";
 import type { StandingFinder } from "../store/model.ts";
 import { createPlanStore } from "../store/planStore.ts";
-import { findFileStanding, isKnownToCheck, isKnownToCommit, listStandingCheckPlans } from "../store/standing.ts";
+import { findFileStanding, isKnownToCheck, isKnownToCommit, listPlansOfFile, listStandingCheckPlans } from "../store/standing.ts";
 import { listChangePlans } from "../views/changes/filePlans.ts";
 import { type FindingRevision, followEdit, identifyFinding, reviseFindings } from "../views/changes/findings.ts";
 import { addPlannedFixes } from "../views/changes/fixes.ts";
 import { groupByDocument, type LensesByDocument, listChangeLenses, listOutdatedLenses } from "../views/changes/lenses.ts";
+import { linkLossFixes } from "../views/changes/lossFixes.ts";
 import type { LiveReads } from "./liveReads.ts";
 import { createChangeTracker } from "./tracker.ts";
 
@@ -125,7 +126,12 @@ export function withChanges(session: Session, getOptions: () => WorkspaceOptions
     store,
     getDiagnostics,
     getStatus,
-    hoverAt: (uri, offset) => session.hoverAt(uri, offset, createStandingFinder(uri)),
+    async hoverAt(uri, offset) {
+      const hover = await session.hoverAt(uri, offset, createStandingFinder(uri));
+      const [followed, { changes }] = [filesByUri.get(uri), store.getSnapshot()];
+      if (followed === undefined || changes.isOutdated) return hover;
+      return linkLossFixes(hover, listPlansOfFile(listChangePlans(changes), followed.file), followed, offset);
+    },
     menuAt: (uri, offset) => session.menuAt(uri, offset, createStandingFinder(uri)),
     async fixesAt(uri, range) {
       const ownFixes = await session.fixesAt(uri, range);

@@ -9,6 +9,7 @@ import {
   findings,
   fixes,
   git,
+  hoverNow,
   open,
   openHover,
   openQuickFixes,
@@ -110,17 +111,16 @@ export const run: () => Promise<void> = suite({
     await shows(treeRow, "No changes");
   },
 
-  "a renamed release loses its old claim, once, and the first quick fix undoes that": async () => {
+  "a renamed release loses its old claim, once, and a link in the hover undoes that": async () => {
     const document = await open("flux/apps/queue/release.yaml");
     await replace(document, "releaseName: queue", "releaseName: broker");
     await showsStatus(/^data loss: claim queue\/queue-spool ·/);
     await shows(lens, "Data loss: claim queue/queue-spool · Preview");
     await shows(treeRow, "Data loss: claim queue/queue-spool");
-    await openHover(document, "releaseName", "PersistentVolumeClaim queue/queue-spool");
+    await openHover(document, "releaseName", "Undo this change");
     await picture("day-release-hover");
-    await press("Escape");
-    await openQuickFixes(document, "releaseName", "Undo this change");
-    await press("Enter");
+    assert.doesNotMatch(await hoverNow(document, "releaseName"), /Not checked/);
+    await click(".monaco-hover a", "Undo this change");
     await shows(treeRow, "No changes");
     assert.equal(document.getText(), readFromDisk("flux/apps/queue/release.yaml"));
   },

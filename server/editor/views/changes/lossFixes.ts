@@ -8,6 +8,7 @@ import { listOccurrences } from "../../../unit/plan/listedFindings.ts";
 import type { FileFix, FileOperation, PlanFinding } from "../../../unit/types/findings.ts";
 import type { Plan } from "../../../unit/types/plan.ts";
 import type { FileChanges, FixStep } from "../../../unit/types/remedies.ts";
+import type { LocatedHover } from "../../../unit/types/session.ts";
 import { toShownFinding } from "./findings.ts";
 
 /** Each step parses its file, and the editor asks for fixes whenever the cursor moves. */
@@ -37,6 +38,21 @@ export function listLossFixes(
     undoSteps,
   );
   return [...toFix("undo-change", "Undo this change", undoSteps), ...(keep ? toFix("keep-data", keep.title, keep.steps) : [])];
+}
+
+/** Links the fixes of a loss in its hover, unless that has fixes of its own. */
+export function linkLossFixes(
+  hover: LocatedHover | undefined,
+  plans: readonly Plan[],
+  openFile: { readonly file: string; readonly version: number },
+  offset: number,
+): LocatedHover | undefined {
+  const links = listLossFixes(plans, openFile, { start: offset, end: offset }).map(({ title }) => ({ title, link: title }));
+  if (links.length === 0) return hover;
+  // "Not checked: not connected" would contradict the loss above it, which the base revision has shown.
+  if (hover === undefined || hover.actions.includes("connect"))
+    return { markdown: "", range: hover?.range, actions: [], fixes: links, fixLinksOffset: offset };
+  return hover.fixes.length > 0 ? hover : { ...hover, fixes: links, fixLinksOffset: offset };
 }
 
 function combineKeepRemedies(

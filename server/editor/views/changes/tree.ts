@@ -127,7 +127,7 @@ function describeVerdict({ comparisons }: Changes, plans: readonly Plan[], notCh
   const isPartial = comparisons.some(({ coversOnlyUnpushed }) => coversOnlyUnpushed);
   const describeNone = (changes: string): string => `No ${isPartial ? "unpushed " : ""}${changes}`;
   if (plans.length === 0 && openChanges === "") {
-    const description = fileCount === 0 ? "" : `in ${formatCount(fileCount, "changed file")}`;
+    const description = fileCount === 0 ? "to your files" : `in ${formatCount(fileCount, "changed file")}`;
     const label = describeNone(fileCount === 0 ? "changes" : "object changes");
     return createNote("verdict", label, { description, ...(isPartial && { outcome: "notChecked" }) });
   }
@@ -152,7 +152,7 @@ function buildBlockedNode(plan: Plan): readonly OwnershipTreeNode[] {
   const count = listBlockers(plan).length;
   if (count === 0) return [];
   const blockers = buildFindingNodes([plan], ({ blocksChange }) => blocksChange === true);
-  const look = { description: plan.unit.name, outcome: "fail" } as const;
+  const look = { description: plan.unit.name, outcome: "fail", isExpanded: true } as const;
   return createGroup(`blocked ${plan.unit.id}`, `Your change is ${describeBlockers(count)}`, look, blockers);
 }
 

@@ -93,6 +93,13 @@ describe("a renamed release", () => {
     expect(fixes.map(({ title }) => title)).toEqual(["Undo this change"]);
   });
 
+  test("has a hover that links the undo", async () => {
+    const { editor, uriOf, losses } = await openLoss(createChange(flux, newReleaseName), release);
+    const params = { textDocument: { uri: uriOf(release) }, position: losses[0]?.range.start };
+    const hover = await editor.connection.sendRequest("textDocument/hover", params);
+    expect(hover).toMatchObject({ contents: { value: expect.stringContaining("Undo this change") } });
+  });
+
   test.each(["text", "github", "markdown"])("loses its old claim, once, in the %s report", async (format) => {
     const [problems = ""] = (await check(createChange(flux, newReleaseName), format)).split("#### Changes");
     expect(problems.match(/Data loss: /g)).toHaveLength(1);
