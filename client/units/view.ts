@@ -106,6 +106,7 @@ export function registerUnits(host: FeatureHost, previews: ApplyPreviews, liveOb
     host.connections.onContextChange(clearWorkspaceCheck),
     vscode.workspace.onDidChangeConfiguration((event) => event.affectsConfiguration("fieldOwnership") && clearWorkspaceCheck()),
     vscode.window.tabGroups.onDidChangeTabs(({ opened, closed }) => opened.length + closed.length > 0 && debouncedRefresh.schedule()),
+    vscode.window.onDidChangeVisibleTextEditors(debouncedRefresh.schedule),
     vscode.workspace.onDidOpenTextDocument(debouncedRefresh.scheduleFor),
     vscode.workspace.onDidChangeTextDocument(({ document }) => debouncedRefresh.scheduleFor(document)),
   );
@@ -118,6 +119,8 @@ function listTabUris(): readonly string[] {
     if (input instanceof vscode.TabInputTextDiff) return [input.modified.toString()];
     return input instanceof vscode.TabInputText ? [input.uri.toString()] : [];
   });
+  // The API does not list the files of a multi-file diff, but their editors are visible and get their own diagnostics.
+  uris.push(...vscode.window.visibleTextEditors.map(({ document }) => document.uri.toString()));
   return vscode.workspace.textDocuments
     .filter(isSyncedWithServer)
     .map(({ uri }) => uri.toString())

@@ -83,6 +83,10 @@ async function hoverFixAndApply({ name, replicasAt: [file, text], fixedFrom, dep
   for (const field of ["replicas", "cpu", "tolerations"]) await shows(".part.panel .monaco-list-row", field);
   await shows(".editor.modified .view-line", "spot");
   await picture(`day-${name}-remove`);
+  for (const [uri] of vscode.languages.getDiagnostics()) {
+    const conflicts = listConflicts(vscode.workspace.asRelativePath(uri));
+    assert.deepEqual(conflicts, [...new Set(conflicts)]);
+  }
   await click(".part.panel .action-label", "Write Ticked Edits");
   await hides(heading, "will succeed");
   await vscode.workspace.saveAll();
