@@ -138,7 +138,7 @@ export function toCodeAction(
 /** What the user confirms before the command of one of the findings is copied. */
 export function toCommandPreview(
   copies: string | undefined,
-  findings: readonly Pick<FileFix["findings"][number], "command">[],
+  findings: readonly Pick<FileFinding, "command">[],
 ): Pick<CopyToClipboardParams, "preview"> {
   const command = findings.find((finding) => finding.command?.line === copies)?.command;
   if (command?.preview === undefined) return {};

@@ -30,5 +30,10 @@ test("a base that leaves out pushed commits never reads as no changes", () => {
 });
 
 test("no changes get no tick, since the open file may have problems of its own", () => {
-  expect(buildChangesTree(createChanges({}))?.nodes[0]).toEqual({ id: "verdict", kind: "note", label: "No changes", description: "to your files" });
+  expect(buildChangesTree(createChanges({}))?.nodes[0]).toEqual({
+    id: "verdict",
+    kind: "note",
+    label: "No changes",
+    description: "to your files",
+  });
 });
