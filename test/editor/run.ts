@@ -43,8 +43,7 @@ for (const signal of ["SIGINT", "SIGTERM"] as const) process.once(signal, () => 
 const counts = { passed: 0, failed: 0 };
 try {
   const { values, positionals } = parseArgs({ allowPositionals: true, options: { vscode: { type: "string" } } });
-  const wanted =
-    positionals.length === 0 ? sampleInShortRun("editor suites", launches, 6) : launches.filter(({ suite }) => positionals.includes(suite));
+  const wanted = positionals.length === 0 ? sampleInShortRun("editor suites", launches, 6) : positionals.map(findLaunch);
   const editor = await chosenEditor(values.vscode);
   const extensions = path.join(folder, "extensions");
   editor.install(packageExtension(), path.join(folder, "install"), extensions);
@@ -62,6 +61,12 @@ process.exit(counts.failed === 0 && counts.passed > 0 ? 0 : 1);
 function fail(what: string): void {
   counts.failed++;
   console.log(`  FAILED ${what}`);
+}
+
+function findLaunch(name: string): Launch {
+  const launch = launches.find(({ suite }) => suite === name);
+  if (launch === undefined) throw new Error(`there is no suite ${name}`);
+  return launch;
 }
 
 async function chosenEditor(version: string | undefined): Promise<Editor> {
