@@ -107,7 +107,11 @@ const chooseBaseNode = createNote("base", "Choose Base…", {
   icon: "run",
   runs: "chooseBase",
 });
-const checkWorkspaceNode = createNote("check", "Check Workspace", { description: "also unchanged files", icon: "run", runs: "checkWorkspace" });
+const checkWorkspaceNode = createNote("check", "Check Workspace", {
+  description: "also unchanged files",
+  icon: "run",
+  runs: "checkWorkspace",
+});
 
 function createGroup(
   id: string,
