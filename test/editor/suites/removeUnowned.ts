@@ -102,8 +102,14 @@ export function removeUnownedSteps(cluster: ClusterClient): Readonly<Record<stri
       const liveValueCheckbox = `${fieldRow}:has-text("Use the live value of tolerations") .monaco-checkbox`;
       await click(liveValueCheckbox, "");
       await shows(".part.panel .message", "will still fail with 1 conflict: tolerations");
-      await click(liveValueCheckbox, "");
+      // VS Code reloads the rows after the heading, without a sign, and drops a click meanwhile. So the ticks are restored by a new start.
+      await click(".part.panel .action-label", "Cancel");
+      await hides(fieldRow, "tolerations");
+      await hides(".tab", "Remove fields");
+      await open("pay/base/deployment.yaml");
+      await vscode.commands.executeCommand("fieldOwnership.removeUnownedFields");
       await shows(".part.panel .message", "will succeed");
+      await shows(fieldRow, "tolerations");
       await click(".part.panel .action-label", "Write Ticked Edits");
       await hides(fieldRow, "tolerations");
       await eventually("an apply that works", async () => void (await applyOverlay()));
