@@ -8,6 +8,7 @@ import {
   applyFix,
   extensionId,
   findings,
+  fixes,
   hover,
   hoverNow,
   inTheme,
@@ -199,9 +200,15 @@ export const run: () => Promise<void> = suite({
     const tabs = (): number => vscode.window.tabGroups.activeTabGroup.tabs.length;
     const opened = tabs();
     const button = '.title .action-label[aria-label^="Write to File"]';
-    try {
+    /** VS Code looks for code actions by itself after the diagnostics arrive, which cancels a request that still waits for its answer. */
+    const fixAll = async (): Promise<void> => {
+      await fixes(document, "replicas:");
+      await settle(document);
       await vscode.commands.executeCommand("editor.action.fixAll");
       await shows(button, "");
+    };
+    try {
+      await fixAll();
       await picture("fix-all");
       assert.equal(document.getText(), before);
       await vscode.commands.executeCommand("workbench.action.closeActiveEditor");
@@ -209,8 +216,7 @@ export const run: () => Promise<void> = suite({
       assert.equal(document.getText(), before);
 
       await vscode.window.showTextDocument(document);
-      await vscode.commands.executeCommand("editor.action.fixAll");
-      await shows(button, "");
+      await fixAll();
       // As from the command palette, without a mouse.
       await vscode.commands.executeCommand("fieldOwnership.writeFixes");
       await eventually("the fixed text", () => /\n {2}minReadySeconds: 5\n {2}selector/.test(document.getText()));
