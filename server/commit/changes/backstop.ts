@@ -2,6 +2,7 @@
  * Holds a finished plan against the renderings of base and head, whatever the prediction has missed. Invariants: an object whose rendering
  * differs is never silently unchanged or absent, and one whose rendering is equal changes only for a named cause.
  */
+
 import { groupBy } from "../../../shared/fieldpath/collections.ts";
 import { stringAt } from "../../../shared/fieldpath/value.ts";
 import { readHookEvents } from "../../../shared/manifest/helmMetadata.ts";
@@ -10,6 +11,7 @@ import { ignoredEdit } from "../../checks/rules/deployment/ignoredEdit.ts";
 import { locateFileStart } from "../../repository/deployers/applyUnit.ts";
 import { startsNothing } from "../../repository/deployers/deployer.ts";
 import { getObjectId } from "../../repository/deployers/objectId.ts";
+import { getToolProfile } from "../../repository/deployers/tools.ts";
 import type { Plan, PlannedObject, UnappliedChange } from "../../unit/types/plan.ts";
 import { withNote } from "../ordering/model.ts";
 import type { ObjectDifference, ObjectVersion, ObjectVersions } from "./objectVersions.ts";
@@ -65,9 +67,10 @@ function showDifferingObjects(plan: Plan, { differences }: ObjectVersions, conte
     const isIdleHook = plan.unit.source.kind === "chart" && readHookEvents(after.value) !== undefined;
     if (isIdleHook || after.extra === "crd") {
       if (context.isNewUnit || (before === undefined ? !isIdleHook : isStoredAlike(before, after))) return;
+      const run = getToolProfile(plan.unit).operation?.toLowerCase() ?? "upgrade";
       const note = isIdleHook
-        ? `the hook ${formatObjectKey(object)} ${before ? "changed" : "is new"}, and this upgrade does not run it`
-        : `${formatObjectKey(object)} changed in the chart's crds folder, which this upgrade does not apply`;
+        ? `the hook ${formatObjectKey(object)} ${before ? "changed" : "is new"}, and this ${run} does not run it`
+        : `${formatObjectKey(object)} changed in the chart's crds folder, which this ${run} does not apply`;
       unapplied.push({ object, file, change: "edited", note });
     } else if (!filesWithGaps.has(file)) {
       const planned: PlannedObject = { object, action: "notChecked", notChecked: unpredictedEdit, findings: [], ...locateFileStart(file) };

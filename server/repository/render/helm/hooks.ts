@@ -15,7 +15,7 @@ export function plansHooks({ operation, skipsHooksOn }: Release): boolean {
 interface HookSelection {
   readonly output: string;
   readonly notes: readonly string[];
-  /** The hooks that Helm keeps out of the release, and does not run in this operation. */
+  /** The hooks that this operation does not run, such as those of an uninstall. */
   readonly idleHooks: readonly HelmObject[];
 }
 
@@ -33,7 +33,11 @@ export function selectHooks(output: string, release: Release): HookSelection {
     const [object, ...otherObjects] = text.includes(hookAnnotation) ? parseHelmOutput(text).objects : [];
     const events = object && otherObjects.length === 0 ? readHookEvents(object.locatedValue.value) : undefined;
     if (object === undefined || events === undefined) return true;
-    if (includeHooks) return eventPattern.test(events);
+    if (includeHooks) {
+      const deploys = eventPattern.test(events);
+      if (!deploys) idleHooks.push(object);
+      return deploys;
+    }
     if (operation === "template" && eventPattern.test(events)) uncheckedKinds.add(stringAt(object.locatedValue.value, "kind") ?? "");
     const runs = plansHooks(release) && eventPattern.test(events);
     if (!runs && operation !== "template") idleHooks.push(object);

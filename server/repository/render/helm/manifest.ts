@@ -48,7 +48,8 @@ export async function renderManifest(inputs: HelmInputs, runHelm: HelmRunner): P
   const candidateInputs = findUnknownInputs(inputs);
   const rendering = renderOutput(inputs, candidateInputs, runHelm).then((result) => {
     const { output, notes, idleHooks } = selectHooks(result.output, inputs.release);
-    const locatedHooks = idleHooks.map((hook) => toIdleHook(inputs.chart, hook));
+    // Only Helm keeps them out of a release, which can delete an object that has become a hook.
+    const locatedHooks = (inputs.release.includeHooks ? [] : idleHooks).map((hook) => toIdleHook(inputs.chart, hook));
     return {
       ...result,
       output,
