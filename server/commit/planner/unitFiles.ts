@@ -91,6 +91,7 @@ const listUnitCrds = memoize(({ rendering }: RenderedUnit): readonly CrdWithFile
 });
 
 function parseDocsMentioningNamespace(text: string): readonly Value[] {
+  if (!namespacePattern.test(text)) return [];
   const candidates = splitDocuments(text).filter((document) => namespacePattern.test(document.text));
   return candidates.flatMap((document) => readDocumentsAsKubectl(document.text).documents);
 }

@@ -47,7 +47,8 @@ export function openUnitTree(
   /** Indexes the repository around these files, unless their folders are already indexed. */
   async function indexFiles(paths: readonly string[]): Promise<void> {
     const unindexedFiles = paths.filter((file) => path.isAbsolute(file) && !indexedFolders.has(path.dirname(file)));
-    if (hasIndexed && unindexedFiles.length === 0) return;
+    // A refresh also loads the folders of the objects that declare the files' units.
+    const isLoaded = hasIndexed && unindexedFiles.every((file) => files.hasLoaded(path.dirname(file)));
     hasIndexed = true;
     // Stdin has no repository around it, so the scan waits for the first file on disk.
     if (unindexedFiles.length > 0) gitOpsScan ??= files.refreshRepositoryIndex();
@@ -56,7 +57,7 @@ export function openUnitTree(
       indexedFiles.add(file);
       indexedFolders.add(path.dirname(file));
     }
-    await files.refresh([...indexedFiles]);
+    if (!isLoaded) await files.refresh([...indexedFiles]);
   }
 
   const tree: UnitTree = {

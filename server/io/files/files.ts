@@ -60,6 +60,8 @@ export interface WorkspaceFiles extends Omit<ProjectConfigs, "refresh"> {
   setUnsavedTexts(texts: ReadonlyMap<string, string>, touchedFiles: readonly string[]): void;
   /** Loads saved objects and these files' context, so that later lookups need no I/O. Returns true if a saved object changed. */
   refresh(manifestFiles?: readonly string[]): Promise<boolean>;
+  /** Whether the last `refresh` loaded the context of this folder's files. */
+  hasLoaded(folder: string): boolean;
   findSavedLiveObject(query: SavedLiveObjectQuery): SavedLiveObject | undefined;
   hasSavedLiveObjects(): boolean;
   readonly findSavedMentioning: SavedLiveObjectIndex["findObjectsContaining"];
@@ -243,6 +245,7 @@ export function createWorkspaceFiles(initialOptions: WorkspaceFilesOptions): Wor
       [loadedFolders, caches] = [folders, createCaches(caches.findAppliedFolders)];
       return hasSavedChanged;
     },
+    hasLoaded: (folder) => loadedFolders.has(folder),
     hasSavedLiveObjects: () => !savedObjects.isEmpty(),
     findSavedMentioning: savedObjects.findObjectsContaining,
     findSavedLiveObject: (query) => savedObjects.find(query),

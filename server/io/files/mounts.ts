@@ -48,7 +48,7 @@ let mounts: readonly IndexedMount[] = [];
 export function addMount(mount: Mount): () => void {
   const childrenByFolder = new Map<string, Map<string, MountEntry>>();
   for (const [name, entry] of mount.entries) {
-    const folder = name.slice(0, Math.max(0, name.lastIndexOf("/")));
+    const folder = getParentKey(name);
     childrenByFolder.set(folder, (childrenByFolder.get(folder) ?? new Map()).set(path.posix.basename(name), entry));
   }
   const indexedMount = { ...mount, childrenByFolder, resolvedPaths: new Map() };
@@ -66,7 +66,8 @@ export function findMountedPath(file: string): MountedPath | string | undefined 
 
 function resolveMountedPath(mount: IndexedMount, file: string): MountedPath | string {
   const pendingNames = file.slice(mount.folder.length).split(path.sep).reverse();
-  let names: string[] = [];
+  /** The part that is resolved so far, as a key of the mount's entries. */
+  let resolved = "";
   let linkHops = 0;
   const leaveMount = (target: string): MountedPath => {
     const diskPath = path.resolve(target, ...pendingNames.reverse());
@@ -74,31 +75,38 @@ function resolveMountedPath(mount: IndexedMount, file: string): MountedPath | st
   };
   for (let name = pendingNames.pop(); name !== undefined; name = pendingNames.pop()) {
     if (name === "" || name === ".") continue;
-    const parent = mount.entries.get(names.join("/"));
+    const parent = mount.entries.get(resolved);
     if (parent?.kind === "file") return "ENOTDIR";
     if (name === "..") {
-      if (names.pop() === undefined) return leaveMount(path.dirname(mount.realRoot));
+      if (resolved === "") return leaveMount(path.dirname(mount.realRoot));
+      resolved = getParentKey(resolved);
       continue;
     }
-    const entry = mount.entries.get([...names, name].join("/"));
+    const child = resolved === "" ? name : `${resolved}/${name}`;
+    const entry = mount.entries.get(child);
     if (entry === undefined ? parent?.kind === "folder" && !parent.isOnDisk : entry.kind === "absent") return "ENOENT";
-    if (entry?.kind !== "link") names.push(name);
+    if (entry?.kind !== "link") resolved = child;
     else if (++linkHops > maxLinkHops) return "ELOOP";
     else if (path.isAbsolute(entry.target)) {
       const target = toMountPath(mount, entry.target);
       if (target === entry.target) return leaveMount(target);
-      names = [];
+      resolved = "";
       pendingNames.push(...target.slice(mount.folder.length).split(path.sep).reverse());
     } else pendingNames.push(...entry.target.split("/").reverse());
   }
-  const entry = mount.entries.get(names.join("/"));
+  const entry = mount.entries.get(resolved);
+  const suffix = resolved === "" ? "" : path.sep + resolved.replaceAll("/", path.sep);
   return {
     mount,
-    realPath: path.join(mount.folder, ...names),
-    diskPath: path.join(mount.root, ...names),
+    realPath: mount.folder + suffix,
+    diskPath: mount.root + suffix,
     entry: entry?.kind === "file" || entry?.kind === "folder" ? entry : undefined,
-    children: mount.childrenByFolder.get(names.join("/")) ?? noChildren,
+    children: mount.childrenByFolder.get(resolved) ?? noChildren,
   };
+}
+
+function getParentKey(key: string): string {
+  return key.slice(0, Math.max(0, key.lastIndexOf("/")));
 }
 
 /** Maps a path in the working tree to the same path in the mount. Any other path is returned as it is. */

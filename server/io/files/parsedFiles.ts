@@ -3,8 +3,16 @@
 import { setImmediate } from "node:timers/promises";
 import { mapConcurrently } from "../async/mapConcurrently.ts";
 import { findMatchingFiles, type GlobScope, isInSearchScope, resolvesInside } from "./findFiles.ts";
-import { findConfinedRoot, findInputRefusal } from "./readPolicy.ts";
-import { getErrorCode, limitExceededCode, readTextFile, statRegularFile, type UnreadableFileHandler } from "./regularFile.ts";
+import { findInputRefusal, isConfined } from "./readPolicy.ts";
+import {
+  type FileStats,
+  getErrorCode,
+  isKnownToBeMissing,
+  limitExceededCode,
+  readTextFile,
+  statRegularFile,
+  type UnreadableFileHandler,
+} from "./regularFile.ts";
 
 export interface ParsedFileCache<T> {
   /**
@@ -42,7 +50,15 @@ export interface ParsedFileCacheOptions<T> {
   /** As in `ReadScope`. */
   readonly isUserSupplied?: boolean;
   readonly getUnsavedText?: GetUnsavedText | undefined;
+  /** Only for a `parse` whose result is the same for a file and for its path in a revision. */
+  readonly getSharedParses?: () => SharedParses<T>;
 }
+
+/**
+ * The parses that the caches of a working tree and of its revisions share. Their key is the file's stats, which are one object for all of
+ * them while the disk's answers are remembered (see `diskMemo.ts`) and the revision has not replaced the file.
+ */
+export type SharedParses<T> = WeakMap<FileStats, ParsedFile<T>>;
 
 /** Returns the text that stands in for a file's content on disk. */
 export type GetUnsavedText = (file: string) => string | undefined;
@@ -61,6 +77,7 @@ export function createParsedFileCache<T>({
   createUnreadableValue,
   isUserSupplied,
   getUnsavedText,
+  getSharedParses,
 }: ParsedFileCacheOptions<T>): ParsedFileCache<T> {
   let cache: ReadonlyMap<string, ParsedFile<T>> = new Map();
 
@@ -74,15 +91,20 @@ export function createParsedFileCache<T>({
       if (allowedRoots !== undefined && !(await resolvesInside(file, allowedRoots))) return undefined;
       const stats = await statRegularFile(file);
       if (stats === undefined) return undefined;
-      const refusal = findConfinedRoot(file) === undefined ? undefined : await findInputRefusal(file, isUserSupplied);
+      const refusal = isConfined(file) ? await findInputRefusal(file, isUserSupplied) : undefined;
       if (refusal !== undefined)
         return { fingerprint: refusal.cause, size: 0, modifiedAt: 0, parsedContent: createUnreadableValue?.(refusal.message, file) };
       const { mtimeMs, size } = stats;
       const unsavedText = getUnsavedText?.(file);
+      const sharedParses = unsavedText === undefined && size <= byteLimit ? getSharedParses?.() : undefined;
+      const sharedParse = sharedParses?.get(stats);
+      if (sharedParse !== undefined) return sharedParse;
       const fingerprint = unsavedText ?? `${mtimeMs}/${size}`;
       if (cachedFile?.fingerprint === fingerprint) return cachedFile;
       const text = unsavedText ?? (await readTextFile(file, byteLimit, stats));
-      return { fingerprint, size, modifiedAt: mtimeMs, parsedContent: parse(text, file) };
+      const parsedFile = { fingerprint, size, modifiedAt: mtimeMs, parsedContent: parse(text, file) };
+      sharedParses?.set(stats, parsedFile);
+      return parsedFile;
     } catch (error) {
       const code = getErrorCode(error);
       if (missingFileCodes.has(code)) return undefined;
@@ -106,7 +128,9 @@ export function createParsedFileCache<T>({
       file,
       first: await readAndParse(file, allowedRoots, Math.min(maxBytes, remainingBytes)),
     });
-    for await (const { file, first } of mapConcurrently(files, maxConcurrentReads, readWithinBudget)) {
+    // Most candidates for an optional file, such as a Chart.yaml in each folder, do not exist.
+    const candidates = [...files].filter((file) => !isKnownToBeMissing(file));
+    for await (const { file, first } of mapConcurrently(candidates, maxConcurrentReads, readWithinBudget)) {
       // Files that were read concurrently may have used up the budget.
       const parsedFile =
         first !== undefined && first.size > remainingBytes ? await readAndParse(file, allowedRoots, remainingBytes) : first;
@@ -118,8 +142,8 @@ export function createParsedFileCache<T>({
     }
     const previousCache = cache;
     cache = nextCache;
-    const allPaths = new Set([...previousCache.keys(), ...nextCache.keys()]);
-    return [...allPaths].some((file) => previousCache.get(file)?.parsedContent !== nextCache.get(file)?.parsedContent);
+    const hasChanged = (file: string): boolean => previousCache.get(file)?.parsedContent !== nextCache.get(file)?.parsedContent;
+    return [...nextCache.keys()].some(hasChanged) || [...previousCache.keys()].some(hasChanged);
   }
 
   return {
@@ -133,7 +157,8 @@ export function createParsedFileCache<T>({
       const firstSkipped = files[freeSlots];
       if (firstSkipped !== undefined) onUnread(firstSkipped, limitExceededCode);
       const hasChanged = await rebuildCache(files.slice(0, freeSlots), scope.allowedRoots, unchangedFiles);
-      cache = new Map([...cache].sort(([a], [b]) => (a < b ? -1 : 1)));
+      // A search returns its files sorted.
+      if (changedFiles !== undefined) cache = new Map([...cache].sort(([a], [b]) => (a < b ? -1 : 1)));
       return hasChanged;
     },
     get: (file) => cache.get(file)?.parsedContent,

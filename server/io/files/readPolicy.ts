@@ -80,6 +80,10 @@ export async function omitIgnored(files: readonly string[], root: string, isIgno
   return files.filter((_, index) => !ignoredFlags[index]);
 }
 
+export function isConfined(target: string): boolean {
+  return findConfinement(target) !== undefined;
+}
+
 /** Returns the root of the confined repository or revision in which a path lies. */
 export function findConfinedRoot(target: string): string | undefined {
   const root = findConfinement(target)?.root;
@@ -141,6 +145,7 @@ export async function isLackedByDeployer(file: string, scope: ReadScope): Promis
  * `.git` is refused, since kubectl follows links and reads ignored files.
  */
 export async function findInputRefusal(file: string, isUserSupplied = false): Promise<ReadRefusal | undefined> {
+  if (findConfinement(file)?.plainPaths.has(findUnchangedDiskPath(file) ?? "")) return undefined;
   const confinedRoot = findConfinedRoot(file);
   if (confinedRoot !== undefined) return findReadRefusal(file, { root: confinedRoot, isUserSupplied });
   if (!gitFolderPattern.test(await resolveRealPath(file).catch(() => file))) return undefined;

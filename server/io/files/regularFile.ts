@@ -165,6 +165,17 @@ export async function statRegularFile(file: string): Promise<FileStats | undefin
   return stats;
 }
 
+/** Whether a path is missing, as far as that shows without waiting for the disk. */
+export function isKnownToBeMissing(file: string): boolean {
+  const mounted = findMountedPath(file);
+  if (typeof mounted === "string") return mounted === "ENOENT";
+  try {
+    return mounted?.entry === undefined && statWithoutWaiting(mounted?.diskPath ?? file) === undefined;
+  } catch {
+    return false;
+  }
+}
+
 function ignoreMissing(error: unknown): undefined {
   if (getErrorCode(error) !== "ENOENT") throw error;
 }

@@ -1,12 +1,18 @@
 /** Text files are UTF-8, or UTF-16 with a byte order mark as Windows PowerShell writes them. kubectl reads both. */
+import { TextDecoder } from "node:util";
+import { getOrCompute } from "../../../shared/fieldpath/collections.ts";
 import { gitCryptHeader } from "../../../shared/manifest/gitCrypt.ts";
 
 type Encoding = "utf-8" | "utf-16le" | "utf-16be";
 
+/** Creating a decoder costs more than decoding a manifest. */
+const decoders = new Map<string, TextDecoder>();
+
 /** The text without its byte order mark. With `fatal`, invalid bytes throw instead of becoming U+FFFD. Of a file that git-crypt has locked, only the header is returned. */
 export function decodeText(bytes: Uint8Array, options: { readonly fatal?: boolean } = {}): string {
   if (bytes[0] === 0 && Buffer.from(bytes.subarray(0, gitCryptHeader.length)).toString("latin1") === gitCryptHeader) return gitCryptHeader;
-  return new TextDecoder(detectEncoding(bytes), options).decode(bytes);
+  const [encoding, fatal] = [detectEncoding(bytes), options.fatal === true];
+  return getOrCompute(decoders, `${encoding} ${fatal}`, () => new TextDecoder(encoding, { fatal })).decode(bytes);
 }
 
 /** Encodes an edited text with the encoding and byte order mark of the original file. */

@@ -4,16 +4,16 @@
  */
 
 import path from "node:path";
-import { createNameDeduplicator, getOrCompute, groupByEachKey } from "../../../../shared/fieldpath/collections.ts";
+import { createNameDeduplicator, getOrCompute, groupByEachKey, memoize } from "../../../../shared/fieldpath/collections.ts";
 import { stringAt, type Value } from "../../../../shared/fieldpath/value.ts";
 import { countLevelsToCommonFolder, findMatchingFiles, isWithin, listFolderAndAncestors } from "../findFiles.ts";
 import { createIgnoreLookup } from "../git/ignoredFiles.ts";
 import { createRepositoryFinder } from "../git/repository.ts";
-import { createParsedFileCache, type GetUnsavedText } from "../parsedFiles.ts";
+import { createParsedFileCache, type GetUnsavedText, type SharedParses } from "../parsedFiles.ts";
 import { omitIgnored } from "../readPolicy.ts";
 import { limitExceededCode, type UnreadableFileHandler } from "../regularFile.ts";
 import type { ApplyDeclaration, ApplyDeclarationReader, DeployerSetting, Repository } from "./declarations.ts";
-import { type IndexedObject, indexFile } from "./indexedFile.ts";
+import { type IndexedFile, type IndexedObject, indexFile } from "./indexedFile.ts";
 import { type KustomizationIndex, kustomizationNames } from "./kustomization.ts";
 
 export interface RepositoryIndex extends Omit<KustomizationIndex, "refresh"> {
@@ -69,6 +69,9 @@ const [maxFiles, maxDeclarations] = [50_000, 20_000];
 /** Limits the deployer objects that share a name, because they are compared pairwise to tell their clusters apart. */
 const maxSameNameObjects = 200;
 
+/** Base and head have almost all files in common, so each is indexed once. */
+const getIndexedFiles = memoize((_readers: readonly ApplyDeclarationReader[]): SharedParses<IndexedFile> => new WeakMap());
+
 export function createRepositoryIndex({
   getDeclarationReaders,
   kustomizations,
@@ -83,6 +86,7 @@ export function createRepositoryIndex({
     maxTotalBytes,
     onUnread,
     getUnsavedText,
+    getSharedParses: () => getIndexedFiles(getDeclarationReaders()),
   });
   let findRepository = createRepositoryFinder(initialRoots, undefined, async () => []);
   let writtenDeclarations: readonly ApplyDeclaration[] | undefined;

@@ -6,10 +6,15 @@ import { addMount, type MountEntry } from "../../../../server/io/files/mounts.ts
 import { confineReads, findInputRefusal } from "../../../../server/io/files/readPolicy.ts";
 import { folderWith } from "../../../support/folder.ts";
 
+const toModule = (name: string): string => JSON.stringify(new URL(`../../../../server/io/files/${name}.ts`, import.meta.url));
+
+/** Blocking reads cannot be switched off again, so they need a process of their own. */
+function runScript(script: string, cwd: string): string {
+  return execFileSync(process.execPath, ["--input-type=module", "--eval", script], { cwd, encoding: "utf8" });
+}
+
 test("a plan reads a file once, unless it lies in the cache folder", () => {
   const { root } = folderWith({ "app/web.yaml": "old", "cache/index.yaml": "old" });
-  const toModule = (name: string): string => JSON.stringify(new URL(`../../../../server/io/files/${name}.ts`, import.meta.url));
-  // Blocking reads cannot be switched off again, so they need a process of their own.
   const script = `
     import { writeFileSync } from "node:fs";
     import path from "node:path";
@@ -25,8 +30,28 @@ test("a plan reads a file once, unless it lies in the cache folder", () => {
     await printAll();
     forget();
     await printAll();`;
-  const output = execFileSync(process.execPath, ["--input-type=module", "--eval", script], { cwd: root, encoding: "utf8" });
-  expect(output).toBe("old old\nold new\nnew new\n");
+  expect(runScript(script, root)).toBe("old old\nold new\nnew new\n");
+});
+
+test("base and head parse a common file once, and a changed one each", () => {
+  const { root } = folderWith({ "same.yaml": "same", "edited.yaml": "new" });
+  const script = `
+    import path from "node:path";
+    import { rememberDiskReads } from ${toModule("diskMemo")};
+    import { addMount } from ${toModule("mounts")};
+    import { createParsedFileCache } from ${toModule("parsedFiles")};
+    import { allowBlockingReads } from ${toModule("regularFile")};
+    const [root, folder, sharedParses] = [process.cwd(), path.resolve("../base/tree"), new WeakMap()];
+    allowBlockingReads();
+    rememberDiskReads(path.resolve("cache"));
+    addMount({ folder, root, realRoot: root, entries: new Map([["edited.yaml", { kind: "file", content: Buffer.from("old") }]]) });
+    for (const side of [root, folder]) {
+      const parse = (text) => (console.log("parsed", text), text);
+      const cache = createParsedFileCache({ parse, maxBytes: 99, maxTotalBytes: 99, getSharedParses: () => sharedParses });
+      await cache.refreshByGlobs({ globs: ["*.yaml"], roots: [side] }, 9);
+      console.log(cache.get(path.join(side, "same.yaml")), cache.get(path.join(side, "edited.yaml")));
+    }`;
+  expect(runScript(script, root)).toBe("parsed new\nparsed same\nsame new\nparsed old\nsame old\n");
 });
 
 test("the read policy judges an unchanged file once, and a revision's link in its place again", async ({ onTestFinished }) => {
