@@ -14,8 +14,7 @@ if [ -x "$bin/kube-apiserver" ]; then
   exit 0
 fi
 [ "${1-}" != --if-built ] || exit 1
-command -v go >/dev/null || PATH=$PATH:/usr/local/go/bin # where Go's own installer puts it
-command -v go >/dev/null || { echo "build.sh: Go 1.26 or newer is needed to build kube-apiserver $version: install it and put 'go' on PATH" >&2; exit 1; }
+. "$(dirname "$0")/../support/useGo.sh"
 echo "build.sh: building kube-apiserver, kubectl and etcd $version into $cache (about six minutes the first time)" >&2
 
 mkdir -p "$cache/src" "$bin"
@@ -38,7 +37,7 @@ import (
 )
 GO
 go mod tidy >&2
-flags="-X k8s.io/component-base/version.gitVersion=v$version" # else /version names no version and `kubectl version` fails
+flags="-w -X k8s.io/component-base/version.gitVersion=v$version" # else /version names no version and `kubectl version` fails
 go build -ldflags "$flags" -o "$bin/kube-apiserver.new" k8s.io/kubernetes/cmd/kube-apiserver >&2
 go build -ldflags "$flags" -o "$bin/kubectl.new" k8s.io/kubernetes/cmd/kubectl >&2
 go build -o "$bin/etcd.new" go.etcd.io/etcd/server/v3 >&2
