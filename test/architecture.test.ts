@@ -119,9 +119,7 @@ test("only server/repository/deployers imports from the folders of Flux, Argo CD
 function createToolBranchPattern(): RegExp {
   const tools = "kubectl|helm|helmfile|flux|argo|argocd|Helm|Flux|Argo CD";
   const name = `"(?:${tools}|Application|ApplicationSet|AppProject|HelmRelease|(?:helm|kustomize|argocd)-controller)"`;
-  const registry = readFileSync(path.join(root, "server/repository/deployers/registry.ts"), "utf8");
-  const singleToolExports = [...registry.matchAll(/^export \{([^}]+)\} from/gm)].flatMap(([, names = ""]) => names.match(/\w+/g) ?? []);
-  const identifiers = [...singleToolExports, "helmCliDeployer", "fluxManager", "argoManager", "argoDefaultManager"];
+  const identifiers = ["helmCliDeployer", "fluxManager", "argoManager", "argoDefaultManager"];
   const branches = [
     `(?:[!=]== |case |\\.(?:startsWith|includes)\\()${name}`,
     `${name}[^[\\]\\n]*\\]\\.includes\\(`,

@@ -37,7 +37,7 @@ const namesByFolder: Readonly<Record<string, string>> = {
 
   "repository/catalog": "builtObjects catalog fileRenderings innerUnits keptParents model renderings unitFinder units",
   "repository/deployers": `appliedState applySequence applyUnit deployedBy deployer destination fieldHandover globs helmMajor inventory
-    locatedFields objectId otherUnit policy preflight registry sourceFolders tools unitRuleFinding unitRun unstartedUnit`,
+    locatedFields objectId otherUnit policy preflight registry sourceFolders tools unitGeneration unitRuleFinding unitRun unstartedUnit`,
   "repository/deployers/helm": "command discovery hooks",
   "repository/deployers/helmfile": "discovery",
   "repository/render": "locatedValues model refusals renderer typing",

@@ -3,7 +3,7 @@ import path from "node:path";
 import { listScalarTexts, stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";
 import { kustomizationNames } from "../../io/files/index/kustomization.ts";
-import { projectKind } from "../../repository/deployers/registry.ts";
+import { isProjectKind } from "../../repository/deployers/registry.ts";
 import type { PlanFinding } from "../../unit/types/findings.ts";
 import type { Edit } from "./edits.ts";
 
@@ -101,7 +101,7 @@ function isSourcePath(keys: readonly string[]): boolean {
 
 /** A project decides what its Applications may sync, although it is none of their inputs. */
 export function isProjectEdit({ document }: Edit): boolean {
-  return stringAt(document, "kind") === projectKind;
+  return isProjectKind(stringAt(document, "kind"));
 }
 
 export function dropsDocument({ keys, before }: Edit): boolean {

@@ -1,7 +1,7 @@
 /** Chooses, among the edits that can reach a unit, the one that causes a finding. */
 import path from "node:path";
 import { collectReachable, getOrCompute } from "../../../shared/fieldpath/collections.ts";
-import { stringAt, valueAt } from "../../../shared/fieldpath/value.ts";
+import { stringAt } from "../../../shared/fieldpath/value.ts";
 import type { Range } from "../../../shared/manifest/model.ts";
 import { removesObject } from "../../checks/rules/removals/removesObject.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";
@@ -123,7 +123,7 @@ export async function createCauseFinder(
   function findInputEdit(): Edit | undefined {
     const { deployer, declaredAt } = run.unit;
     if (edits.some(({ file, documentRange }) => isAt(declaredAt, file, documentRange))) return undefined;
-    const inputs = listValueSources(valueAt(deployer?.value, "spec"), undefined);
+    const inputs = listValueSources(deployer);
     return findHeaviest(allEdits, (edit) => (inputs.some((key) => isDocumentOf(edit, key)) ? 1 + Number(edit.before !== undefined) : 0));
   }
 

@@ -12,7 +12,7 @@ import { projectConfigName } from "../../io/files/projectConfig.ts";
 import { listUnitAndAncestors } from "../../repository/catalog/unitFinder.ts";
 import { createDeclaredUnit, getUnitEntryFile } from "../../repository/catalog/units.ts";
 import type { ApplyUnit } from "../../repository/deployers/applyUnit.ts";
-import { getSettingsObjectKeys, projectKind } from "../../repository/deployers/registry.ts";
+import { getSettingsObjectKeys, isProjectKind } from "../../repository/deployers/registry.ts";
 import { getToolProfile } from "../../repository/deployers/tools.ts";
 import { type BuiltUnit, buildUnit, getOrAddSelection, traverseUnits, type UnitTree } from "../selection/unitTree.ts";
 import { type BuildRecords, createBuildRecords } from "./buildRecords.ts";
@@ -150,7 +150,7 @@ export async function findAffectedUnits(sides: Sides): Promise<UnitChanges> {
     const listReferenceable = (built: BuiltUnit | undefined): readonly Value[] =>
       (built?.rendered?.rendering.objects ?? [])
         .map(({ value }) => value)
-        .filter((value) => (after.children.length > 0 ? isReferenceable(value) : stringAt(value, "kind") === projectKind));
+        .filter((value) => (after.children.length > 0 ? isReferenceable(value) : isProjectKind(stringAt(value, "kind"))));
     // A unit that is known to differ is built in the base only to tell which other units do.
     const before = builtFormer ?? (after.children.length + listReferenceable(after).length > 0 ? await buildFormer() : undefined);
     const children = pairChildren(after, before);

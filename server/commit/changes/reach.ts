@@ -13,7 +13,7 @@ import { toMountPath, toWorkingTreePath } from "../../io/files/mounts.ts";
 import { readTextFile } from "../../io/files/regularFile.ts";
 import { haveOtherSettings } from "../../repository/catalog/keptParents.ts";
 import type { ApplyUnit } from "../../repository/deployers/applyUnit.ts";
-import { isApplicationSet } from "../../repository/deployers/registry.ts";
+import { isGenerator, unitDiscoveries } from "../../repository/deployers/registry.ts";
 import { createFileClosure, type FileClosure, type LoadTexts, listIncludingFolders, listUnitPaths, type Sides } from "./changedInputs.ts";
 
 export interface Reach {
@@ -112,10 +112,10 @@ export async function findReach(sides: Sides, changed: FileClosure, loadTexts: L
   }
   if (objectNames.size + fileNames.size > 0) await addMentioningFiles();
   // What templates and generators declare is known only from their output, so that is always compared.
-  const generatorFiles = head.files.index.listUnrenderedObjects().flatMap(({ value, file }) => (isApplicationSet(value) ? file : []));
+  const generatorFiles = head.files.index.listUnrenderedObjects().flatMap(({ value, file }) => (isGenerator(value) ? file : []));
   await reached.add([...head.files.index.listFilesNeedingRendering(), ...generatorFiles]);
 
-  const isSettingsFile = (name: string): boolean => name === ".sourceignore" || (name.startsWith("helmfile") && name.endsWith(".lock"));
+  const isSettingsFile = (name: string): boolean => unitDiscoveries.some((discovery) => discovery.isSettingsFile?.(name));
   const settingFolders = revision.changedFiles.flatMap((file) => (isSettingsFile(path.basename(file)) ? path.dirname(file) : []));
   return {
     includes(unit) {

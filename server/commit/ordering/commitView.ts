@@ -78,7 +78,7 @@ function findStoredInputs({ unit: { deployer, declaredAt, parent }, findings }: 
   const project = projectKey && findOnly(projectKey);
   const needsProject = project !== undefined && (project.isChanged || findings.some(({ code }) => code === projectRefuses.code));
   const storedData = new Map<string, Value>();
-  for (const key of listValueSources(writtenSpec, deployer.namespace)) {
+  for (const key of listValueSources(deployer)) {
     const data = listNamed(key.name).findLast(({ object }) => getObjectId(object) === getObjectId(key))?.storedData;
     if (data !== undefined) storedData.set(key.name, data);
   }

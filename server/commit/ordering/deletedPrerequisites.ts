@@ -1,5 +1,3 @@
-/** What a commit deletes although a unit still needs it. */
-import { valueAt } from "../../../shared/fieldpath/value.ts";
 import { formatObjectKey } from "../../../shared/ownership/words.ts";
 import { getGroupKind } from "../../../shared/schema/kindNames.ts";
 import { namespaceMissing } from "../../checks/rules/validity/namespaces.ts";
@@ -69,9 +67,7 @@ export function reportDeletedPrerequisites(
 
 /** Lists the sources of a unit's values or variables that the commit deletes. */
 export function listDeletedInputs(run: Plan, order: UnitOrder): readonly string[] {
-  const { value, namespace } = run.unit.deployer ?? {};
-  const keys = listValueSources(valueAt(value, "spec"), namespace);
-  return keys.flatMap((key) => (findDeletingUnit(key, run, order) ? `${key.kind} ${key.name}` : []));
+  return listValueSources(run.unit.deployer).flatMap((key) => (findDeletingUnit(key, run, order) ? `${key.kind} ${key.name}` : []));
 }
 
 /** Finds the unit that deletes an object from the cluster of `run`, if no unit applies it instead. */

@@ -12,7 +12,7 @@ import type { ObjectKey } from "../../io/cluster/ports.ts";
 import { joinSourcePaths } from "../../repository/deployers/deployedBy.ts";
 import { type ControllerObject, startsNothing } from "../../repository/deployers/deployer.ts";
 import { getObjectId, type ObjectId } from "../../repository/deployers/objectId.ts";
-import { findArtifactSource, listValueSources, mayKeepPackagedChart, readArtifactCommit } from "../../repository/deployers/registry.ts";
+import { findInputHandling } from "../../repository/deployers/registry.ts";
 import { createUnitFinding } from "../../unit/builds/unitFindings.ts";
 import { isDeferred } from "../../unit/plan/fate.ts";
 import { withFinding } from "../../unit/plan/linkedObjects.ts";
@@ -71,10 +71,11 @@ function findChangedUnit(run: PredictedUnit, { order }: CommitRuns): ChangedUnit
   const findUpdater = (key: ObjectKey): Plan | undefined =>
     order.listEntries(getObjectId(key), run).find(({ planned }) => planned.action === "update" && !isDeferred(planned))?.unit;
   const { parent, object } = order.findDeclaration(run) ?? {};
-  const values = listValueSources(liveSpec, controller.namespace).filter(({ kind }) => kind === "ConfigMap");
+  const inputs = findInputHandling(controller);
+  const values = inputs?.listValueSources(liveSpec, controller.namespace).filter(({ kind }) => kind === "ConfigMap") ?? [];
   const keepsSpec = object?.action === "unchanged" || isSameSpec(spec, liveSpec);
   if (keepsSpec && !values.some(findUpdater)) return undefined;
-  const source = findArtifactSource(controller);
+  const source = inputs?.findArtifactSource(controller);
   const sourceUpdater = source && findUpdater(source);
   // An Application may have the values of a remote chart in another source.
   const isInRepository = files.kind !== "chart" || files.release.remote === undefined || valueAt(liveSpec, "sources") !== undefined;
@@ -85,8 +86,8 @@ function findChangedUnit(run: PredictedUnit, { order }: CommitRuns): ChangedUnit
 /** The source from which the parent has read the new spec has the new files too. */
 function mayGetSpecFirst({ run, controller, liveSpec, source, parent, sourceUpdater }: ChangedUnit): boolean {
   if (source === undefined || run.decision?.cause === "suspended") return false;
-  if (sourceUpdater !== undefined || mayKeepPackagedChart(controller, liveSpec)) return true;
-  const parentSource = parent?.unit.deployer && findArtifactSource(parent.unit.deployer);
+  if (sourceUpdater !== undefined || findInputHandling(controller)?.mayKeepPackagedChart(controller, liveSpec)) return true;
+  const parentSource = parent?.unit.deployer && findInputHandling(parent.unit.deployer)?.findArtifactSource(parent.unit.deployer);
   return parentSource !== undefined && getObjectId(parentSource) !== getObjectId(source);
 }
 
@@ -96,9 +97,9 @@ async function runWithOldSpec({ run, liveSpec, values }: ChangedUnit, commit: Co
 }
 
 /** Undefined if the old files are not at hand. */
-async function runWithOldFiles({ run, source, sourceUpdater }: ChangedUnit, commit: CommitRuns): Promise<Plan | undefined> {
+async function runWithOldFiles({ run, controller, source, sourceUpdater }: ChangedUnit, commit: CommitRuns): Promise<Plan | undefined> {
   const liveSources = await commit.fetchLiveObjects(run.unit, source ? [source] : []);
-  const sourceCommit = await commit.findFormerCommit(run, readArtifactCommit(liveSources[0]));
+  const sourceCommit = await commit.findFormerCommit(run, findInputHandling(controller)?.readArtifactCommit(liveSources[0]));
   const liveInputs = sourceUpdater ? liveSources : [];
   if (sourceCommit === undefined && liveInputs.length === 0) return undefined;
   const prediction = await commit.predictAgain(run, { ...run.unit.deployer?.commit, isProbe: true, sourceCommit, liveInputs });

@@ -8,7 +8,7 @@ import { formatObjectKey } from "../../../shared/ownership/words.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";
 import { type DeployerObjectInFile, listDeployerObjects } from "../../repository/catalog/builtObjects.ts";
 import type { ApplyUnit } from "../../repository/deployers/applyUnit.ts";
-import { findGeneratorTool, isApplicationSet } from "../../repository/deployers/registry.ts";
+import { findGeneration, isGenerator } from "../../repository/deployers/registry.ts";
 import { isDeferred } from "../../unit/plan/fate.ts";
 import type { Plan, PlannedObject, PlanOptions } from "../../unit/types/plan.ts";
 import type { PlanningSession } from "../../unit/types/session.ts";
@@ -26,7 +26,7 @@ export async function planGeneratorDeletions(
   plan: Plan,
   options: PlanOptions,
 ): Promise<readonly Plan[]> {
-  const generators = plan.objects.filter(({ object }) => isApplicationSet(toStub(object)));
+  const generators = plan.objects.filter(({ object }) => isGenerator(toStub(object)));
   const plannedGenerators = generators.filter(({ removal }) => removal === undefined);
   const deletedGenerators = generators.filter(
     (planned) => planned.action === "delete" && planned.removal?.cascades && !isDeferred(planned),
@@ -36,7 +36,7 @@ export async function planGeneratorDeletions(
   const plans: Plan[] = [];
   async function addDeletions(generator: DeployerObjectInFile, planned: PlannedObject, listedNames?: ReadonlySet<string>): Promise<void> {
     const { value, file, key, range } = generator;
-    const tool = findGeneratorTool(value) ?? parent.tool;
+    const tool = findGeneration(value)?.tool ?? parent.tool;
     const source = { kind: "files", files: [file] } as const;
     const unit: ApplyUnit = { id: `${tool}:${key}@${parent.id}`, name: planned.object.name, tool, source, declaredAt: { file, range } };
     const deletionPlan = await getSession().planUngenerated({ unit, generator, planned, ...(listedNames && { listedNames }) }, options);

@@ -10,7 +10,7 @@ import { createGeneratorStatus } from "../../repository/deployers/appliedState.t
 import type { ApplyUnit } from "../../repository/deployers/applyUnit.ts";
 import { isOwnedBy, toControllerObject } from "../../repository/deployers/deployer.ts";
 import { getObjectId } from "../../repository/deployers/objectId.ts";
-import { isApplicationSet } from "../../repository/deployers/registry.ts";
+import { isGenerator } from "../../repository/deployers/registry.ts";
 import type { UnitChanges } from "../changes/affectedUnits.ts";
 import type { Sides } from "../changes/changedInputs.ts";
 import type { BaseGap } from "../changes/unreadableInputs.ts";
@@ -70,7 +70,7 @@ export async function simulateBase(sides: Sides, changes: UnitChanges): Promise<
   /** The generators that could not be expanded in the base. One that stays so has a gap of its own in the head. */
   const unexpandedNames = new Set(
     [...appliedById.values()].flatMap(({ unit, outcome }) =>
-      outcome !== "built" && isApplicationSet(unit.declaration?.value ?? null) && !findSuccessor(unit) ? unit.name : [],
+      outcome !== "built" && isGenerator(unit.declaration?.value ?? null) && !findSuccessor(unit) ? unit.name : [],
     ),
   );
 
@@ -108,7 +108,7 @@ export async function simulateBase(sides: Sides, changes: UnitChanges): Promise<
       // The written object lacks defaults and tracking labels, which would look like changes to the unit that applies it.
       if (ownObjects.has(id) && object?.value === undefined && controller !== own?.controller) return object;
       if (controller !== undefined) return withStatus(object?.value === undefined ? controller : object, controller.status);
-      if (object?.value === undefined || !isApplicationSet(object.value)) return object;
+      if (object?.value === undefined || !isGenerator(object.value)) return object;
       if (unexpandedNames.has(key.name)) return { key, value: undefined };
       const { value } = object;
       const generatedKeys = deployedUnits.flatMap((other) =>

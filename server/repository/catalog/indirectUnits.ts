@@ -2,6 +2,7 @@
  * Finds the apply units that the file index cannot see: a chart generates their deployer objects, an overlay sets their folders, or they
  * exist only in the cluster.
  */
+
 import { availableParallelism } from "node:os";
 import path from "node:path";
 import { groupBy } from "../../../shared/fieldpath/collections.ts";
@@ -15,8 +16,9 @@ import { formatKindAndName, formatKindNamespaceName } from "../../io/files/index
 import { listDeclaredPaths } from "../../io/files/index/repositoryIndex.ts";
 import type { ApplyUnit } from "../deployers/applyUnit.ts";
 import { isOwnedBy } from "../deployers/deployer.ts";
-import { applicationResource, deploysFromRepository, unitDiscoveries } from "../deployers/registry.ts";
+import { unitDiscoveries, unitGenerations } from "../deployers/registry.ts";
 import { getToolProfile } from "../deployers/tools.ts";
+import type { UnitGeneration } from "../deployers/unitGeneration.ts";
 import type { Rendering, RenderProblem } from "../render/model.ts";
 import type { RenderContext } from "../render/renderer.ts";
 import { listRenderedDeployerObjects } from "./builtObjects.ts";
@@ -163,7 +165,11 @@ export function createIndirectUnitDiscovery(
     return !isSelfContained && !finder.findUnitsUsing(file).some(hasKnownDeployer);
   }
 
-  async function discoverUnitsInCluster(listLiveObjects: ListLiveObjects, openTexts: RenderContext["open"]): Promise<readonly ApplyUnit[]> {
+  async function discoverUnitsInCluster(
+    generation: UnitGeneration,
+    listLiveObjects: ListLiveObjects,
+    openTexts: RenderContext["open"],
+  ): Promise<readonly ApplyUnit[]> {
     const { repositoryRoots } = files.getWorkspaceScope();
     const declarations = [...index.listUnrenderedDeclarations(), ...unitsFromBuilds.flatMap(({ declaration }) => declaration ?? [])];
     const declaredNames = new Set(
@@ -182,8 +188,8 @@ export function createIndirectUnitDiscovery(
       if (repository.remoteUrls.length === 0 && generators.length + templates.length === 0) continue;
       const [file] = [...(openTexts ?? [])].find((entry) => isWithin(entry[0], root) && hasUnknownDeployer(entry)) ?? [];
       if (file === undefined) continue;
-      const { apiVersion, kind } = applicationResource;
-      const listedObjects = await listLiveObjects(file, applicationResource);
+      const { apiVersion, kind } = generation.resource;
+      const listedObjects = await listLiveObjects(file, generation.resource);
       // Saved objects that a generator owns stand in for a cluster that lists none.
       const isGenerated = (object: Value): boolean =>
         stringAt(object, "kind") === kind && listAt(object, "metadata", "ownerReferences").length > 0;
@@ -194,7 +200,7 @@ export function createIndirectUnitDiscovery(
         const isDropped = owner === undefined && expandedGenerators.some((generator) => isOwnedBy(object, generator));
         const isNew = !isDropped && !declaredNames.has(`${kind} ${stringAt(object, "metadata", "name")}`);
         const declaration =
-          isNew && (owner !== undefined || deploysFromRepository(object, repository))
+          isNew && (owner !== undefined || generation.deploysFromRepository(object, repository))
             ? await createLiveObjectDeclaration(template ? fillTemplate(template.value, object) : object, owner, root)
             : undefined;
         if (declaration !== undefined) units.push(createDeclaredUnit(declaration, repositoryRoots));
@@ -244,7 +250,10 @@ export function createIndirectUnitDiscovery(
       const isEdited = [...(context.open ?? [])].some(([file, text]) => (lastSearch?.texts.get(file) ?? text) !== text);
       if (lastSearch?.indexSearchCount !== index.getScanCount() || isEdited) await discoverUnitsByRendering(context);
       const oldClusterFingerprint = fingerprintUnits(unitsFromCluster);
-      unitsFromCluster = listLiveObjects === undefined ? [] : await discoverUnitsInCluster(listLiveObjects, context.open);
+      const searches = unitGenerations.map((generation) =>
+        listLiveObjects ? discoverUnitsInCluster(generation, listLiveObjects, context.open) : [],
+      );
+      unitsFromCluster = (await Promise.all(searches)).flat();
       if (fingerprintUnits(unitsFromCluster) !== oldClusterFingerprint) await discoverChildrenOfLiveUnits(context);
       const oldFingerprint = publishedFingerprint;
       publishedFingerprint = fingerprintUnits([...unitsFromBuilds, ...unitsFromCluster]);

@@ -28,7 +28,7 @@ export function listRequiredObjects(
   { ancestors, index, finder }: ProviderSources,
 ): readonly RequiredObject[] {
   const controller = unit.deployer;
-  // Flux reads the variables when it substitutes in an object.
+  // A deployer reads its variables only when it substitutes in an object.
   if (controller === undefined || objects.every(({ value }) => disablesSubstitution(value))) return [];
   const appliers = listAppliers(unit, finder);
 

@@ -11,7 +11,7 @@ import type { ClusterTarget, ObjectKey } from "../../io/cluster/ports.ts";
 import type { DeployerObject } from "../../io/files/index/gitOps.ts";
 import type { ApplyUnit } from "./applyUnit.ts";
 import { type DeployerConfig, isSameTrackingOwner, type TrackingOwner } from "./deployer.ts";
-import { findDeployer, getSettingsObjectKeys, hasSameTarget } from "./registry.ts";
+import { findDeployer, getSettingsObjectKeys } from "./registry.ts";
 import { getToolProfile } from "./tools.ts";
 
 interface LiveObjectLookup {
@@ -112,7 +112,7 @@ export function readLiveController(liveObjects: LiveObjectLookup, target: Cluste
 /** Whether a live object with another path is still this one: the repository defines no other of its name, and only the path differs. */
 function isMoved(controller: DeployerObject, liveController: Value): boolean {
   const isOnlyDefinition = controller.sameName.size === 1 && !controller.isBuiltRepeatedly;
-  return isOnlyDefinition && hasSameTarget(controller.value, liveController);
+  return isOnlyDefinition && findDeployer({ controller })?.hasSameTarget?.(controller.value, liveController) === true;
 }
 
 /** Lists the deployer objects above a unit that share their name with another, so that their live object tells the clusters apart. */

@@ -12,6 +12,8 @@ import type { NotCheckedReason } from "./applyUnit.ts";
 import type { UnitDiscovery } from "./discovery.ts";
 import type { FieldHandover, FieldOfObject, SettlingEdits } from "./fieldHandover.ts";
 import type { HookRequest, HookRun, PreflightRequest } from "./preflight.ts";
+import type { UnitGeneration } from "./unitGeneration.ts";
+import type { InputHandling } from "./unitInputs.ts";
 import type { UnitRuleFinding } from "./unitRuleFinding.ts";
 import type { ApplyStep, Fate, StepFinding, UnitSteps } from "./unitRun.ts";
 
@@ -20,6 +22,14 @@ export interface Deployer {
   readonly kind: string | undefined;
   /** Finds and renders the apply units that this deployer's objects declare. */
   readonly discovery?: UnitDiscovery;
+  /** Absent if every controller object is written or rendered in a repository. */
+  readonly generation?: UnitGeneration;
+  /** Absent if the tool reads nothing but its controller object and the repository. */
+  readonly inputs?: InputHandling;
+  /** The kind whose objects limit what a unit may deploy. */
+  readonly projectKind?: string;
+  /** Whether two controller objects deploy from the same repositories to the same place, whatever their paths. */
+  hasSameTarget?(controller: Value, other: Value): boolean;
   /** The field manager name that this deployer applies with. */
   readonly manager: string;
   /** Whether an applier that was configured, or inferred from managedFields, is this tool. */
@@ -32,6 +42,10 @@ export interface Deployer {
   readonly decidesByComparison?: true;
   /** The decide stage: finds where the live controller object will not follow the commit. */
   compareWithLastSync?(controller: GitOpsObject, history: UnitHistory): Promise<LastSyncFacts>;
+  /** Set if the tool can answer a change of the controller object with an uninstall. */
+  readonly mayReinstall?: true;
+  /** Returns where the tool stores the release of a live object, if the object shows that. */
+  findReleaseStorageNamespace?(liveObject: Value): string | undefined;
   /** Set if a pending revision fails the next upgrade, so that the release's revisions must be read. */
   readonly failsOnPendingRelease?: true;
   /** The decide stage: what the tool checks or discards of a release as a whole, before it applies any object. */

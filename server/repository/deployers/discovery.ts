@@ -11,6 +11,8 @@ import type { Rendering, RenderProblem } from "../render/model.ts";
 import type { ReleaseRequest } from "./applyUnit.ts";
 
 export interface UnitDiscovery extends ApplyDeclarationReader {
+  /** Whether a file of this name can change any unit below its folder, although none refers to it. */
+  isSettingsFile?(name: string): boolean;
   /** Whether `render` takes this declaration. */
   canRender(declaration: ApplyDeclaration): boolean;
   /** Renders a declared unit. `object` is the declaring object after its own build. Throws `RenderError` if it cannot be rendered. */

@@ -1,9 +1,9 @@
 /** All deployers. A new one needs its folder, an entry here, and a profile in `tools.ts`. */
-import { stringAt, type Value } from "../../../shared/fieldpath/value.ts";
+
+import { stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
 import type { Applier } from "../../../shared/ownership/snapshot.ts";
-import type { ApplyUnit } from "./applyUnit.ts";
+import type { ObjectKey } from "../../io/cluster/ports.ts";
 import { argoApplicationDeployer } from "./argo/application.ts";
-import { isApplicationSet } from "./argo/cascade.ts";
 import { readApplicationDestination } from "./argo/destination.ts";
 import type { CascadingDeletion, ControllerObject, Deployer, DeployerConfig, MigrationAdvice, SettingsObjectKeys } from "./deployer.ts";
 import type { Destination } from "./destination.ts";
@@ -13,27 +13,19 @@ import { fluxHelmRelease } from "./flux/helmRelease.ts";
 import { fluxKustomization } from "./flux/kustomization.ts";
 import { helmCliDeployer } from "./helm/command.ts";
 import { helmfileDiscovery } from "./helmfile/discovery.ts";
-
-// What only one tool has is no part of `Deployer`. test/support/toolBranches.ts lists the files that may use it.
-export { hasSameTarget } from "./argo/application.ts";
-export { isApplicationSet } from "./argo/cascade.ts";
-export { applicationResource, deploysFromRepository } from "./argo/discovery.ts";
-export { findNoLongerGeneratedApps, getSetPrunePolicy } from "./argo/sets/ungenerated.ts";
-export { findHelmStorageNamespace } from "./flux/helmRelease.ts";
-export { findArtifactSource, listValueSources, mayKeepPackagedChart, readArtifactCommit } from "./flux/inputs.ts";
-export { disablesSubstitution } from "./flux/substitution.ts";
-
-/** The kind whose objects limit what a unit may deploy. */
-export const projectKind = "AppProject";
-
-/** The kinds whose deployer can answer a change of the controller object with an uninstall. */
-export const reinstallingKinds: readonly string[] = ["HelmRelease"];
+import type { UnitGeneration } from "./unitGeneration.ts";
+import type { InputHandling } from "./unitInputs.ts";
 
 /** All deployers, in matching order. Helm comes last, since it also matches the field managers of programs that embed it. */
 export const deployers: readonly Deployer[] = [fluxKustomization, fluxHelmRelease, argoApplicationDeployer, helmCliDeployer];
 
 /** All unit discoveries. helmfile has no deployer of its own: it only declares releases, and the Helm command applies them. */
 export const unitDiscoveries: readonly UnitDiscovery[] = [...deployers.flatMap(({ discovery }) => discovery ?? []), helmfileDiscovery];
+
+export const unitGenerations: readonly UnitGeneration[] = deployers.flatMap(({ generation }) => generation ?? []);
+
+/** The kinds whose deployer can answer a change of the controller object with an uninstall. */
+export const reinstallingKinds: readonly string[] = deployers.flatMap(({ kind, mayReinstall }) => (mayReinstall && kind) || []);
 
 /** The deployer of a unit; undefined for files that kubectl or an unknown tool applies. */
 export function findDeployer({ controller, release }: DeployerConfig): Deployer | undefined {
@@ -46,9 +38,38 @@ export function getSettingsObjectKeys(controller: ControllerObject): SettingsObj
   return findDeployer({ controller })?.getSettingsObjectKeys?.(controller) ?? {};
 }
 
-/** The tool whose controller generates units from this object; undefined if it generates none. */
-export function findGeneratorTool(object: Value): ApplyUnit["tool"] | undefined {
-  return isApplicationSet(object) ? "argo" : undefined;
+/** Whether objects of this kind limit what a unit may deploy. */
+export function isProjectKind(kind: string | undefined): boolean {
+  return kind !== undefined && deployers.some(({ projectKind }) => projectKind === kind);
+}
+
+/** Undefined if no tool generates units from this object. */
+export function findGeneration(object: Value): UnitGeneration | undefined {
+  return unitGenerations.find((generation) => generation.isGenerator(object));
+}
+
+export function isGenerator(object: Value): boolean {
+  return findGeneration(object) !== undefined;
+}
+
+/** Undefined if the unit has no controller object, or that takes nothing from other objects. */
+export function findInputHandling(controller: ControllerObject | undefined): InputHandling | undefined {
+  return findDeployer({ controller })?.inputs;
+}
+
+/** Lists the ConfigMaps and Secrets from which a unit takes values or variables, by its written spec. */
+export function listValueSources(controller: ControllerObject | undefined): readonly ObjectKey[] {
+  return findInputHandling(controller)?.listValueSources(valueAt(controller?.value, "spec"), controller?.namespace) ?? [];
+}
+
+/** Whether an object opts out of the substitution of variables, by whichever tool. */
+export function disablesSubstitution(object: Value): boolean {
+  return deployers.some(({ inputs }) => inputs?.disablesSubstitution(object));
+}
+
+/** Returns where a live object's release is stored, if a tool has recorded that on the object. */
+export function findReleaseStorageNamespace(liveObject: Value): string | undefined {
+  return deployers.flatMap((deployer) => deployer.findReleaseStorageNamespace?.(liveObject) ?? [])[0];
 }
 
 /** The cluster that a deployer object names; undefined if it deploys to the one in which it lives. */

@@ -6,7 +6,7 @@ import type { ClusterTarget, ObjectKey } from "../../io/cluster/ports.ts";
 import type { NotCheckedReason } from "../../repository/deployers/applyUnit.ts";
 import { indexObjectKeys } from "../../repository/deployers/inventory.ts";
 import { getObjectId } from "../../repository/deployers/objectId.ts";
-import { findCascadingDeletion, hasCascadingDeletion, isApplicationSet } from "../../repository/deployers/registry.ts";
+import { findCascadingDeletion, hasCascadingDeletion, isGenerator } from "../../repository/deployers/registry.ts";
 import type { LiveObjectStore } from "../liveState/liveStore.ts";
 import type { RemovedObject } from "./removalFindings.ts";
 
@@ -40,7 +40,7 @@ export function findCascadedRemovals(
     if (cascade === undefined) continue;
     const ownerName = formatObjectKey(ownerKey);
     if (cascade.managedObjectKeys === undefined) incompleteOwners.add(ownerName);
-    if (cascade.managedObjectKeys === undefined && isApplicationSet(owner))
+    if (cascade.managedObjectKeys === undefined && isGenerator(owner))
       unlistedGenerators.push({ name: ownerKey.name, managedCount: cascade.managedCount ?? 0 });
     for (const key of cascade.managedObjectKeys ?? []) {
       if (seenIds.has(getObjectId(key)) || (!cascade.ignoresTracking && adoptedKeys.has(key))) continue;

@@ -15,7 +15,7 @@ import { predict } from "../../../shared/ownership/predict.ts";
 import { getUpToDateLiveObject, type Snapshot } from "../../../shared/ownership/snapshot.ts";
 import { listIgnoredEdits } from "../../checks/rules/deployment/ignoredEdit.ts";
 import { toControllerObject } from "../../repository/deployers/deployer.ts";
-import { deployers, findDeployer, projectKind } from "../../repository/deployers/registry.ts";
+import { deployers, findDeployer, isProjectKind } from "../../repository/deployers/registry.ts";
 import type { ComparisonFacts } from "../../repository/deployers/unitRun.ts";
 import type { ObjectOutcome, PlanAction } from "../types/plan.ts";
 
@@ -52,7 +52,7 @@ export function collectControllerSpecs(snapshot: Snapshot): Pick<ObjectOutcome, 
   const { object, live } = snapshot;
   if (object.kind === "ConfigMap") return collectStoredData(snapshot);
   const declaresUnit = deployers.some(({ kind }) => kind === object.kind);
-  const isProject = object.kind === projectKind;
+  const isProject = isProjectKind(object.kind);
   if (!(declaresUnit || isProject) || object.hasMaskedValues || containsPlaceholder(object)) return {};
   const after = valueAt(predict(snapshot).result?.object, "spec");
   const isCompared = findDeployer({ controller: toControllerObject(object.value) })?.decidesByComparison;

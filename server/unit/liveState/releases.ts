@@ -22,7 +22,7 @@ import type { ClusterTarget, DiscoveredRelease, ObjectKey, ReleaseRevision, Stor
 import { type DeployerConfig, isSameTrackingOwner, type LastHelmRelease, type TrackingOwner } from "../../repository/deployers/deployer.ts";
 import { helmCliDeployer } from "../../repository/deployers/helm/command.ts";
 import { getObjectId, type ObjectId } from "../../repository/deployers/objectId.ts";
-import { findHelmStorageNamespace } from "../../repository/deployers/registry.ts";
+import { findReleaseStorageNamespace } from "../../repository/deployers/registry.ts";
 import { maskDocumentSecrets } from "../openFiles/documentCache.ts";
 import { type ClusterObjectId, type ClusterObjectKey, getClusterObjectId, getTargetId } from "../openFiles/targets.ts";
 import type { HelmReleaseStatus, ReadableHelmRelease } from "../types/plan.ts";
@@ -192,7 +192,7 @@ export function findHelmReleaseOfObject(snapshot: Snapshot): ReadableHelmRelease
   if (release === undefined) return undefined;
   return {
     ...release,
-    storageNamespace: policy?.release?.storageNamespace ?? findHelmStorageNamespace(object) ?? release.namespace,
+    storageNamespace: policy?.release?.storageNamespace ?? findReleaseStorageNamespace(object) ?? release.namespace,
     isKnown: released !== undefined,
   };
 }

@@ -1,4 +1,5 @@
-/** Plans the deletion of the live objects that an ApplicationSet owns and no longer generates. */
+/** Plans the deletion of the live objects that a generator, such as an ApplicationSet, owns and no longer generates. */
+
 import { getOrCompute } from "../../../shared/fieldpath/collections.ts";
 import { stringAt, type Value } from "../../../shared/fieldpath/value.ts";
 import { getUpToDateLiveObject } from "../../../shared/ownership/snapshot.ts";
@@ -8,13 +9,8 @@ import type { ClusterTarget, ObjectKey, ObjectList } from "../../io/cluster/port
 import { formatKindNamespaceName } from "../../io/files/index/indexedFile.ts";
 import type { NotCheckedReason } from "../../repository/deployers/applyUnit.ts";
 import { isOwnedBy } from "../../repository/deployers/deployer.ts";
-import {
-  applicationResource,
-  findNoLongerGeneratedApps,
-  getSetPrunePolicy,
-  hasCascadingDeletion,
-  isApplicationSet,
-} from "../../repository/deployers/registry.ts";
+import { findGeneration, hasCascadingDeletion } from "../../repository/deployers/registry.ts";
+import type { UnitGeneration } from "../../repository/deployers/unitGeneration.ts";
 import { findCascadedRemovals, readUntilNoNewObjects } from "../analysis/cascade.ts";
 import { mergeCascadedRemovals } from "../analysis/pruning.ts";
 import type { RemovedObject } from "../analysis/removalFindings.ts";
@@ -35,17 +31,18 @@ export function createGeneratorDeletionQueries(context: QueryContext): Pick<Unit
    * the cluster's list omits their status.
    */
   async function listOwnedObjects(
+    { resource }: UnitGeneration,
     target: ClusterTarget,
     owner: Value,
     key: ObjectKey,
   ): Promise<{ readonly objects: readonly Value[]; readonly problem: string | undefined }> {
     const isOwned = (object: Value): boolean =>
-      stringAt(object, "kind") === applicationResource.kind &&
+      stringAt(object, "kind") === resource.kind &&
       isOwnedBy(object, owner) &&
       (key.namespace === undefined || stringAt(object, "metadata", "namespace") === key.namespace);
     // Kubernetes lets a namespaced object own only objects in its own namespace.
-    const list = await getOrCompute(objectListCache, `${getTargetId(target)} ${key.namespace ?? ""}`, () =>
-      objectLists.listObjects(target, applicationResource, key.namespace),
+    const list = await getOrCompute(objectListCache, `${getTargetId(target)} ${resource.kind} ${key.namespace ?? ""}`, () =>
+      objectLists.listObjects(target, resource, key.namespace),
     );
     const clusterObjects = "problem" in list ? [] : list.objects;
     const savedObjects = live
@@ -60,20 +57,21 @@ export function createGeneratorDeletionQueries(context: QueryContext): Pick<Unit
 
   return {
     async planUngenerated({ unit, generator: { value, file, range, text }, planned, listedNames }, options) {
-      if (!isApplicationSet(value)) return undefined;
+      const generation = findGeneration(value);
+      if (generation === undefined) return undefined;
       const planContext = createPlanContext(context);
       const generatorFile = planContext.fileAt(file, text);
       const { target } = generatorFile;
-      const policy = getSetPrunePolicy(value);
+      const policy = generation.getPrunePolicy(value);
       const isDeleted = planned.action === "delete";
       const liveSource = planned.live?.state === "live" || planned.live?.state === "ownersUnknown" ? planned.live.source : undefined;
       const namespace = planned.object.namespace ?? (liveSource && getClusterLookupNamespace(liveSource)) ?? target.namespace;
       const generatorKey = { ...planned.object, namespace };
-      const { objects: ownedObjects, problem } = await listOwnedObjects(target, value, generatorKey);
+      const { objects: ownedObjects, problem } = await listOwnedObjects(generation, target, value, generatorKey);
       const findListingGap = (): NotCheckedReason | undefined => {
         // A generator without a live object either owns nothing or is itself reported as not checked.
         if (problem === undefined || liveSource === undefined || policy.notPrunedReason !== undefined) return undefined;
-        const subject = `the Applications of ${policy.unit}`;
+        const subject = `the ${generation.resource.kind}s of ${policy.unit}`;
         if (liveSource.from === "file")
           return ownedObjects.length > 0
             ? undefined
@@ -81,7 +79,7 @@ export function createGeneratorDeletionQueries(context: QueryContext): Pick<Unit
         return {
           cause: "not-permitted",
           reason: `${subject} could not be listed: ${problem}`,
-          nextStep: `Check that kubectl can list applications in ${namespace ?? "all namespaces"}`,
+          nextStep: `Check that kubectl can list ${generation.resource.plural} in ${namespace ?? "all namespaces"}`,
         };
       };
       const listingGap = findListingGap();
@@ -89,7 +87,7 @@ export function createGeneratorDeletionQueries(context: QueryContext): Pick<Unit
       if (liveSource !== undefined) await live.fetch(target, generatorKey);
       const { certainlyDropped, possible, doubt } = isDeleted
         ? { certainlyDropped: ownedObjects.filter((object) => !listedNames?.has(readObjectKey(object).name)), possible: [] }
-        : await findNoLongerGeneratedApps(
+        : await generation.findUngenerated(
             value,
             ownedObjects,
             await files.index.getRepository(file),
@@ -119,7 +117,7 @@ export function createGeneratorDeletionQueries(context: QueryContext): Pick<Unit
       const uncertaintyGap: NotCheckedReason = {
         cause: "unknown-input",
         reason: `${policy.unit} may no longer generate ${formatList(possibleDeletionKeys.map(formatObjectKey))}`,
-        nextStep: 'Compare with "argocd appset generate"',
+        nextStep: `Compare with "${generation.previewCommand}"`,
       };
       const allRemovals = mergeCascadedRemovals(removals, findCascadingDeletions(), [
         listingGap,

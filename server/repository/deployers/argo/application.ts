@@ -24,6 +24,7 @@ import { applicationDiscovery } from "./discovery.ts";
 import { handOverFromApplication } from "./fieldHandover.ts";
 import { adviseOnIgnoring, ignoreDifferences, readIgnoreDifferences } from "./ignoreDifferences.ts";
 import { getProjectName } from "./project.ts";
+import { applicationGeneration } from "./sets/generation.ts";
 import { listSettingsWarnings } from "./settings.ts";
 import { listApplicationSettlingEdits } from "./settlingEdits.ts";
 import { listSources } from "./sources/source.ts";
@@ -56,6 +57,9 @@ export const argoApplicationDeployer: Deployer = {
   decidesByComparison: true,
   compareWithLastSync,
   getSettingsObjectKeys,
+  projectKind: "AppProject",
+  generation: applicationGeneration,
+  hasSameTarget,
   getOrdering: (controller) => ({
     dependencies: [],
     awaitedObjects: [],
@@ -95,17 +99,13 @@ function getSettingsObjectKeys({ namespace, value }: ControllerObject): Settings
 }
 
 /** Whether two Applications deploy from the same repositories to the same place, whatever their paths. */
-export function hasSameTarget(a: Value, b: Value): boolean {
+function hasSameTarget(a: Value, b: Value): boolean {
   const describeTarget = (application: Value): string =>
     JSON.stringify([
       ["server", "name", "namespace"].map((key) => stringAt(application, "spec", "destination", key) ?? ""),
       [...new Set(listSources(application).map((source) => stringAt(source, "repoURL")))],
     ]);
-  return isApplication(a) && describeTarget(a) === describeTarget(b);
-}
-
-function isApplication(controller: Value | undefined): boolean {
-  return stringAt(controller, "kind") === argoApplicationDeployer.kind;
+  return describeTarget(a) === describeTarget(b);
 }
 
 function findCreatedNamespace(config: DeployerConfig): string | undefined {

@@ -4,14 +4,13 @@
  */
 import path from "node:path";
 import { isMap, stringAt, stringsAt, type Value, valueAt } from "../../../../shared/fieldpath/value.ts";
-import { isSameRepository } from "../../../io/files/git/gitUrls.ts";
 import type { DeclaredApply, DeclaredSource, Repository } from "../../../io/files/index/declarations.ts";
 import { attachTemplateLocations } from "../../render/locatedValues.ts";
 import { throwFailureAt } from "../../render/refusals.ts";
 import type { UnitDiscovery } from "../discovery.ts";
 import { fieldAt, hasNonZeroValue, isKind } from "../locatedFields.ts";
 import { mayBeThisRepository } from "../sourceFolders.ts";
-import { hasInClusterDestination, isApplicationSet } from "./cascade.ts";
+import { isApplicationSet } from "./cascade.ts";
 import { findPathRefusal } from "./invalidSpec.ts";
 import { getProjectName } from "./project.ts";
 import { expandApplicationSet } from "./sets/applicationSet.ts";
@@ -58,20 +57,6 @@ export const applicationDiscovery: UnitDiscovery = {
     return renderApplication(template ? attachTemplateLocations(template, value) : object, workspace);
   },
 };
-
-/** Applications are also listed, since they may exist only in the cluster and not in the repository. */
-export const applicationResource = {
-  apiVersion: "argoproj.io/v1alpha1",
-  kind: "Application",
-  plural: "applications",
-  usualNamespace: "argocd",
-};
-
-/** Whether a live Application certainly deploys from this repository, to its own cluster. */
-export function deploysFromRepository(application: Value, { remoteUrls }: Repository): boolean {
-  const isOwn = (source: Value): boolean => remoteUrls.some((url) => isSameRepository(url, stringAt(source, "repoURL") ?? ""));
-  return hasInClusterDestination(application) && listSources(application).some((source) => !isRegistrySource(source) && isOwn(source));
-}
 
 async function declareApplication(application: Value, repository: Repository, applicationSet?: Value): Promise<readonly DeclaredApply[]> {
   const name = stringAt(application, "metadata", "name");

@@ -39,6 +39,7 @@ import {
 import { handOverFromHelmRelease } from "./fieldHandover.ts";
 import { helmReleaseDiscovery } from "./helmReleaseDiscovery.ts";
 import { createIgnoreList, selectIgnoredFields } from "./ignoreRules.ts";
+import { fluxInputs } from "./inputs.ts";
 import { decideRelease } from "./releaseDecision.ts";
 import { runRelease } from "./releaseRun.ts";
 
@@ -51,12 +52,15 @@ export const fluxHelmRelease: Deployer = {
   manager: fieldManager,
   matchesApplier: (applier) => applier.manager === fieldManager,
   decide: decideRelease,
+  mayReinstall: true,
+  findReleaseStorageNamespace,
   // Flux unlocks a pending release, sends all its values, and has its own policy for `crds/`.
   preflight(request) {
     const { value, namespace } = request.release.deployer ?? {};
     return [...findRemovedApis(request, stringAt(value, "spec", "storageNamespace") ?? namespace), ...findOversizedRecord(request)];
   },
   hooks: helmHooks,
+  inputs: fluxInputs,
   listRequiredObjects: (controller) => listRequiredSources(controller, "spec", "valuesFrom"),
   getOrdering(controller) {
     const spec = valueAt(controller.value, "spec");
@@ -80,8 +84,8 @@ export const fluxHelmRelease: Deployer = {
   },
 };
 
-/** The namespace of the release Secret that a live object's labels imply, for when its HelmRelease is unknown. */
-export function findHelmStorageNamespace(liveObject: Value): string | undefined {
+/** The labels name the HelmRelease's namespace, which is the default for its release Secrets. */
+function findReleaseStorageNamespace(liveObject: Value): string | undefined {
   return stringAt(liveObject, "metadata", "labels", `${apiGroup}/namespace`);
 }
 

@@ -1,42 +1,53 @@
-/** The objects that a Kustomization or HelmRelease reads besides its own. Each of them gets a commit at its own time. */
+/** The objects that a Kustomization or HelmRelease reads besides its own. */
 
 import { isSatisfiedByLive } from "../../../../shared/fieldpath/compare.ts";
 import { listAt, stringAt, type Value, valueAt } from "../../../../shared/fieldpath/value.ts";
 import type { ObjectKey } from "../../../io/cluster/ports.ts";
 import type { ControllerObject } from "../deployer.ts";
 import type { UnitWorkspace } from "../discovery.ts";
+import type { InputHandling } from "../unitInputs.ts";
 import { resolveReference } from "./controller.ts";
 
-/** The source whose artifact holds the unit's files. Undefined for a chart of a HelmRepository, whose version is part of the spec. */
-export function findArtifactSource(controller: ControllerObject): ObjectKey | undefined {
+export const fluxInputs: InputHandling = {
+  listValueSources,
+  disablesSubstitution,
+  findArtifactSource,
+  readArtifactCommit,
+  mayKeepPackagedChart,
+};
+
+/** A chart of a HelmRepository has none, since its version is part of the spec. */
+function findArtifactSource(controller: ControllerObject): ObjectKey | undefined {
   const spec = valueAt(controller.value, "spec");
   const reference = valueAt(spec, "sourceRef") ?? valueAt(spec, "chartRef") ?? valueAt(spec, "chart", "spec", "sourceRef");
   if (reference === undefined || stringAt(reference, "kind") === "HelmRepository") return undefined;
   return { ...resolveReference(reference, controller), apiVersion: "source.toolkit.fluxcd.io/v1" };
 }
 
-/** The commit from which a live source has made its artifact. */
-export function readArtifactCommit(liveSource: Value | undefined): string | undefined {
+function readArtifactCommit(liveSource: Value | undefined): string | undefined {
   const status = valueAt(liveSource, "status");
   const revision = stringAt(status, "observedSourceArtifactRevision") ?? stringAt(status, "artifact", "revision");
   return revision?.split("sha1:")[1];
 }
 
-/**
- * Whether a release can be upgraded with its last chart although its source has the commit. helm-controller waits for the HelmChart only
- * if that object has changed. Counterpart in Go: `isSourceReady`.
- */
-export function mayKeepPackagedChart({ value }: ControllerObject, liveSpec: Value): boolean {
+/** helm-controller waits for the HelmChart only if that object has changed. Counterpart in Go: `isSourceReady`. */
+function mayKeepPackagedChart({ value }: ControllerObject, liveSpec: Value): boolean {
   const template = valueAt(value, "spec", "chart", "spec");
   return template !== undefined && isSatisfiedByLive(template, valueAt(liveSpec, "chart", "spec"));
 }
 
-/** Lists the ConfigMaps and Secrets from which a unit takes values or variables. */
-export function listValueSources(spec: Value | undefined, namespace: string | undefined): readonly ObjectKey[] {
+function listValueSources(spec: Value | undefined, namespace: string | undefined): readonly ObjectKey[] {
   return [...listAt(spec, "valuesFrom"), ...listAt(spec, "postBuild", "substituteFrom")].map((reference) => {
     const [kind = "", name = ""] = ["kind", "name"].map((key) => stringAt(reference, key));
     return { apiVersion: "v1", kind, namespace, name };
   });
+}
+
+/** Whether an object disables variable substitution with the `kustomize.toolkit.fluxcd.io/substitute` label or annotation. */
+export function disablesSubstitution(object: Value): boolean {
+  return ["labels", "annotations"].some(
+    (metadataField) => stringAt(object, "metadata", metadataField, "kustomize.toolkit.fluxcd.io/substitute") === "disabled",
+  );
 }
 
 /** Whether Flux goes on without an item of such a list, because it is optional and the commit deletes its object. */

@@ -33,6 +33,7 @@ import {
 } from "./controller.ts";
 import { handOverFromKustomization } from "./fieldHandover.ts";
 import { createIgnoreList, selectIgnoredFields } from "./ignoreRules.ts";
+import { fluxInputs } from "./inputs.ts";
 import { kustomizationDiscovery } from "./kustomizationDiscovery.ts";
 import { decideIfSuspended } from "./specAfterApply.ts";
 
@@ -49,6 +50,7 @@ export const fluxKustomization: Deployer = {
   manager: fluxManager,
   matchesApplier: ({ manager }) => manager === fluxManager,
   decide: decideIfSuspended,
+  inputs: fluxInputs,
   listRequiredObjects: (controller) => listRequiredSources(controller, "spec", "postBuild", "substituteFrom"),
   getOrdering(controller) {
     const spec = valueAt(controller.value, "spec");

@@ -24,6 +24,7 @@ export const kustomizationDiscovery: UnitDiscovery = {
   mayDeclareApplies: mentionsFlux,
   needsBuild: (text) =>
     /path["']?: ?["']?\/spec\/(?:path|components)\b/.test(text) || (/ apiVersion: kustomize\.toolkit/.test(text) && / {6}path:/.test(text)),
+  isSettingsFile: (name) => name === ".sourceignore",
   canRender: ({ value }) => isKustomization(value),
 
   async readDeclaredApplies(value, _file, repository) {

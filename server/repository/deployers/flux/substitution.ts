@@ -15,7 +15,7 @@ import { isSopsEncrypted } from "../chartValues.ts";
 import type { UnitWorkspace } from "../discovery.ts";
 import { fieldAt } from "../locatedFields.ts";
 import { refuseUnknownOptions } from "../uncertainty.ts";
-import { isDeletedOptionalSource } from "./inputs.ts";
+import { disablesSubstitution, isDeletedOptionalSource } from "./inputs.ts";
 
 interface PostBuildVariables {
   /** The variables by name. The value is undefined if it comes from a Secret or is encrypted. */
@@ -43,13 +43,6 @@ export async function substituteVariables(
     return rendering;
   const objects = rendering.objects.map((object) => (disablesSubstitution(object.value) ? object : substituteInObject(object, variables)));
   return { ...rendering, objects };
-}
-
-/** Whether an object disables variable substitution with the `kustomize.toolkit.fluxcd.io/substitute` label or annotation. */
-export function disablesSubstitution(object: Value): boolean {
-  return ["labels", "annotations"].some(
-    (metadataField) => stringAt(object, "metadata", metadataField, "kustomize.toolkit.fluxcd.io/substitute") === "disabled",
-  );
 }
 
 async function loadVariables(

@@ -17,6 +17,7 @@ export const helmfileDiscovery: UnitDiscovery = {
     (/^(?:releases|helmfiles):/m.test(text) ? hasHelmfileName(file) || /\schart:/.test(text) : hasOnlyBases(text, file)) &&
     !/^kind:/m.test(text),
   readSettings: (text) => listBaseNames(text).map((value) => ({ name: baseSettingName, value })),
+  isSettingsFile: (name) => name.startsWith("helmfile") && name.endsWith(".lock"),
   canRender: ({ tool }) => tool === "helmfile",
 
   async readDeclaredApplies(state, file, repository) {

@@ -6,16 +6,10 @@ import { stringAt, type Value, valueAt } from "../../../../../shared/fieldpath/v
 import type { PrunePolicy } from "../../../../../shared/ownership/applyPolicy.ts";
 import type { Repository } from "../../../../io/files/index/declarations.ts";
 import { dropZeroValues } from "../../locatedFields.ts";
+import type { UngeneratedObjects } from "../../unitGeneration.ts";
 import { findNoDeleteSyncPolicy } from "../cascade.ts";
 import { listSources } from "../sources/source.ts";
 import { expandApplicationSet } from "./applicationSet.ts";
-
-interface NoLongerGeneratedObjects {
-  readonly certainlyDropped: readonly Value[];
-  readonly possible: readonly Value[];
-  /** Set if the possible deletions are likely enough to be planned: a sentence that says what could prevent them. */
-  readonly doubt?: string;
-}
 
 export function getSetPrunePolicy(applicationSet: Value): PrunePolicy {
   const syncPolicy = findNoDeleteSyncPolicy(applicationSet);
@@ -36,7 +30,7 @@ export async function findNoLongerGeneratedApps(
   repository: Repository,
   liveSet: Value | undefined,
   isDeployedHere: boolean,
-): Promise<NoLongerGeneratedObjects> {
+): Promise<UngeneratedObjects> {
   const { applications, gap, hasEmptyGenerator, rejection, refusedNames } = await expandApplicationSet(applicationSet, repository);
   if (rejection?.dropsApplications) return { certainlyDropped: ownedApplications, possible: [] };
   // After a failed generation, the controller changes no Application.

@@ -1,0 +1,34 @@
+/** How a tool makes controller objects from a generator, such as Applications from an ApplicationSet. They exist only in the cluster. */
+
+import type { Value } from "../../../shared/fieldpath/value.ts";
+import type { PrunePolicy } from "../../../shared/ownership/applyPolicy.ts";
+import type { Repository } from "../../io/files/index/declarations.ts";
+import type { ApplyUnit } from "./applyUnit.ts";
+
+export interface UnitGeneration {
+  readonly tool: ApplyUnit["tool"];
+  /** The generated controller objects, as they are listed. */
+  readonly resource: { readonly apiVersion: string; readonly kind: string; readonly plural: string; readonly usualNamespace: string };
+  /** The user's way to see what a generator makes. */
+  readonly previewCommand: string;
+  isGenerator(object: Value): boolean;
+  /** Whether a live controller object certainly deploys from this repository, to its own cluster. */
+  deploysFromRepository(liveController: Value, repository: Repository): boolean;
+  /** Returns what the generator does with a controller object that it no longer makes. */
+  getPrunePolicy(generator: Value): PrunePolicy;
+  /** Finds the owned objects that it no longer makes. `isDeployedHere`: a unit of this cluster applies the generator. */
+  findUngenerated(
+    generator: Value,
+    ownedObjects: readonly Value[],
+    repository: Repository,
+    liveGenerator: Value | undefined,
+    isDeployedHere: boolean,
+  ): Promise<UngeneratedObjects>;
+}
+
+export interface UngeneratedObjects {
+  readonly certainlyDropped: readonly Value[];
+  readonly possible: readonly Value[];
+  /** Set if the possible deletions are likely enough to be planned: a sentence that says what could prevent them. */
+  readonly doubt?: string;
+}

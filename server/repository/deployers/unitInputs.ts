@@ -1,0 +1,20 @@
+/** What a deployer reads from other objects of the cluster: values, variables and the artifact with its files. Each gets a commit at its own time. */
+
+import type { Value } from "../../../shared/fieldpath/value.ts";
+import type { ObjectKey } from "../../io/cluster/ports.ts";
+import type { DeployerObject } from "../../io/files/index/gitOps.ts";
+
+type Controller = Pick<DeployerObject, "name" | "namespace" | "value">;
+
+export interface InputHandling {
+  /** Lists the ConfigMaps and Secrets from which a unit with this spec takes values or variables. */
+  listValueSources(spec: Value | undefined, namespace: string | undefined): readonly ObjectKey[];
+  /** Whether a rendered object opts out of the substitution of variables. */
+  disablesSubstitution(object: Value): boolean;
+  /** Returns the source whose artifact holds the unit's files; undefined if the spec alone decides them. */
+  findArtifactSource(controller: Controller): ObjectKey | undefined;
+  /** Returns the commit from which a live source has made its artifact. */
+  readArtifactCommit(liveSource: Value | undefined): string | undefined;
+  /** Whether a release can be upgraded with its last chart although its source has the commit. */
+  mayKeepPackagedChart(controller: Controller, liveSpec: Value): boolean;
+}
