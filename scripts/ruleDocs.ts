@@ -1,6 +1,6 @@
 /**
  * Makes docs/rules: a page for each rule, and the list of all. A page is made of the comment above the rule and of its example,
- * test/data/rules/CODE.txt, which a test compares with what the rule really does.
+ * CODE.txt, which a test compares with what the rule really does.
  */
 
 import { existsSync, readdirSync, readFileSync } from "node:fs";
@@ -14,6 +14,8 @@ const rules = [...objectRules, ...unitRules];
 const root = path.resolve(import.meta.dirname, "..");
 const rulesFolder = path.join(root, "server/checks/rules");
 const folder = path.join(root, "docs/rules");
+/** The examples of the second folder need Helm and a cluster. */
+const exampleFolders = ["test/data/rules", "test/data/rulesOnServer"];
 
 /** The pages, and the help texts of the SARIF report. */
 export const rulePages: readonly { readonly path: string; readonly text: () => string }[] = [
@@ -103,15 +105,26 @@ function comments(): ReadonlyMap<string, string> {
 
 /** The example for readers: marks become comments, messages stand below, then comes the file after the fix. */
 function exampleParts(code: string): readonly string[] {
-  const file = path.join(root, `test/data/rules/${code}.txt`);
-  if (!existsSync(file)) return [];
-  return readFileSync(file, "utf8")
+  const file = exampleFolders.map((exampleFolder) => path.join(root, exampleFolder, `${code}.txt`)).find(existsSync);
+  if (file === undefined) throw new Error(`the rule "${code}" has no example in ${exampleFolders.join(" or ")}`);
+  return readSections(readFileSync(file, "utf8")).flatMap(({ name, options, lines }) => sectionParts(name, options, lines));
+}
+
+interface ExampleSection {
+  readonly name: string;
+  readonly options: readonly string[];
+  readonly lines: readonly string[];
+}
+
+/** Splits an example at its lines `//- NAME OPTION…`. */
+export function readSections(example: string): readonly ExampleSection[] {
+  return example
     .split(/^\/\/- /m)
     .slice(1)
-    .flatMap((section) => {
+    .map((section) => {
       const [head = "", ...lines] = section.trimEnd().split("\n");
-      const [name = "", ...rest] = head.trim().split(/\s+/);
-      return sectionParts(name, rest, lines);
+      const [name = "", ...options] = head.trim().split(/\s+/);
+      return { name, options, lines };
     });
 }
 
@@ -139,6 +152,8 @@ function sectionParts(name: string, options: readonly string[], lines: readonly 
       return ["## Example", ...lines];
     case "file":
       return [`\`${options.join(" ")}\`:`, yaml(lines)];
+    case "do":
+      return [["```sh", ...lines, "```"].join("\n")];
     case "run":
       return [["```console", `$ kubectl ownership ${options.join(" ")}`, ...lines, "```"].join("\n")];
     case "after":

@@ -14,7 +14,7 @@ const filesByStride: Readonly<Record<number, string>> = {
       server/commit/causes/causes server/commit/changes/changedSince server/commit/changes/reviews
       server/commit/ordering/references server/commit/simulation/base server/commit/simulation/brokenBase`,
   4: `cluster/chartLookups cluster/formerDeployers cluster/keepLive cluster/kustomizeDifferential cluster/migration cluster/randomWrites
-      cluster/references cluster/releaseState cluster/remoteBases cluster/remoteUnits`,
+      cluster/references cluster/releaseState cluster/remoteBases cluster/remoteUnits cluster/rulePages`,
   5: "cluster/chartCrds cluster/helmfileServerSide server/checks/fixes/fixes.property",
   8: "cluster/chartRelease cluster/helmUpgrades cluster/leaveToOwner cluster/verdicts",
   10: "cluster/chartRendering cluster/overlays cluster/overrideFixes cluster/requiredFields",
