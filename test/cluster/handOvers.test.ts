@@ -22,7 +22,7 @@ const otherCases = toolIds
   // The real Pulumi takes over what kubectl set, which its imitation does not.
   .filter(({ from, to }) => to !== "pulumi" || !from.startsWith("kubectl"));
 
-const cases = [...sampleInShortRun("hand-overs", matrixCases, 3), ...(process.env.TEST_ALL_HAND_OVERS === "1" ? otherCases : [])];
+const cases = [...sampleInShortRun("hand-overs", matrixCases, 5), ...(process.env.TEST_ALL_HAND_OVERS === "1" ? otherCases : [])];
 
 test.each(cases)("$from to $to, with the edit $timing", async ({ from, to, timing, stays }) => {
   const namespace = `move-${randomUUID().slice(0, 8)}`;

@@ -19,7 +19,7 @@ import { checkOut, type Expected, edited, expectationOf, type HandEdit, installe
 import { sharedServer } from "./sharedServer.ts";
 
 const cluster = sharedServer();
-const names = sampleInShortRun("repositories", ["kubectl-client", "kubectl-server", "flux", "argocd-client", "argocd-server", "helm"], 2);
+const names = sampleInShortRun("repositories", ["kubectl-client", "kubectl-server", "flux", "argocd-client", "argocd-server", "helm"], 3);
 
 /** A repository that was deployed and opened for the first time. */
 interface Deployed {

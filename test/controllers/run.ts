@@ -104,7 +104,7 @@ function listRecipes(tool: Tool): readonly Recipe[] {
     ...Array.from({ length: options.steps ? 0 : readCount("commits") }, (_, index) => drawRecipe(tool, seed + written.length + index)),
     ...Object.entries(races).map(([own, names]) => ({ seed: Number(own), steps: completeSteps(tool, names.split(",")) })),
   ];
-  return options.record ? recipes : sampleInShortRun(`commits of ${tool.name}`, recipes, 5);
+  return options.record ? recipes : sampleInShortRun(`commits of ${tool.name}`, recipes, 7);
 }
 
 function hasNewDifference({ outcome, comparison }: Played): boolean {

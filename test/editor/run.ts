@@ -43,7 +43,7 @@ for (const signal of ["SIGINT", "SIGTERM"] as const) process.once(signal, () => 
 const counts = { passed: 0, failed: 0 };
 try {
   const { values, positionals } = parseArgs({ allowPositionals: true, options: { vscode: { type: "string" } } });
-  const wanted = positionals.length === 0 ? sampleInShortRun("editor suites", launches, 6) : positionals.map(findLaunch);
+  const wanted = positionals.length === 0 ? sampleInShortRun("editor suites", launches, 8) : positionals.map(findLaunch);
   const editor = await chosenEditor(values.vscode);
   const extensions = path.join(folder, "extensions");
   editor.install(packageExtension(), path.join(folder, "install"), extensions);

@@ -11,7 +11,7 @@ const filesByStride: Readonly<Record<number, string>> = {
       cluster/credentials cluster/flux cluster/helmRecorded cluster/languageServer cluster/recipes cluster/refusals
       cluster/remoteCharts cluster/renderErrors`,
   3: `cluster/exports cluster/faults cluster/fluxReleases cluster/hardCodedFields cluster/helmLimits cluster/kustomize cluster/outcomes
-      server/commit/causes/causes server/commit/changes/changedSince server/commit/changes/reviews
+      cluster/removeUnowned server/commit/causes/causes server/commit/changes/changedSince server/commit/changes/reviews
       server/commit/ordering/references server/commit/simulation/base server/commit/simulation/brokenBase`,
   4: `cluster/chartLookups cluster/formerDeployers cluster/keepLive cluster/kustomizeDifferential cluster/migration cluster/randomWrites
       cluster/references cluster/releaseState cluster/remoteBases cluster/remoteUnits cluster/rulePages`,
