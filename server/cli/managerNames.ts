@@ -1,5 +1,6 @@
 /** An object named as TYPE/NAME has no file, so the working directory decides which roles and aliases its managers have. */
 import path from "node:path";
+import { toManagerNameSettings } from "../../shared/ownership/managers.ts";
 import type { ManagerNameSettings } from "../../shared/ownership/snapshot.ts";
 import { findRepositoryRoot } from "../io/files/findFiles.ts";
 import { createProjectConfigs } from "../io/files/projectConfig.ts";
@@ -16,5 +17,5 @@ export async function readManagerNames({ cwd, stderr }: CliEnvironment): Promise
   await configs.refresh([cwd], roots);
   const rules = configs.getRules(path.join(cwd, "object.yaml"));
   if (rules?.error !== undefined) printLine(stderr, `warning: ${rules.error}`);
-  return { aliases: rules?.aliases ?? {}, us: rules?.us ?? [], roles: rules?.roles };
+  return toManagerNameSettings(rules);
 }

@@ -1,11 +1,11 @@
 /** Opens a session for objects known only by name, using a stub manifest that holds just their apiVersion, kind, name and namespace. */
 import { stringAt, type Value } from "../../shared/fieldpath/value.ts";
 import { readDocumentsAsKubectl } from "../../shared/manifest/kubectlValues.ts";
+import { readObjectKey } from "../../shared/manifest/objectKey.ts";
 import { readCrdKinds } from "../../shared/schema/fromCrd.ts";
 import { findBundledKindByName, isNameOfKind, type NamedKind } from "../../shared/schema/kindNames.ts";
 import { openObjectSession } from "../commit/planner/factory.ts";
 import type { ApiVersionKind } from "../io/cluster/ports.ts";
-import { readObjectKey } from "../unit/liveState/liveStore.ts";
 import type { UnitSession } from "../unit/session/session.ts";
 import { type ClusterOptions, defaultCheckOptions } from "./arguments.ts";
 import { readCrdFiles, readInputs } from "./inputs.ts";

@@ -6,7 +6,7 @@
  */
 import type { ManagerIdentity } from "../apply/model.ts";
 import { groupBy } from "../fieldpath/collections.ts";
-import type { ConfigurableRole } from "../manifest/pathRules.ts";
+import type { ConfigurableRole, PathRule } from "../manifest/pathRules.ts";
 import type { ApplyMethod, ManagerNameSettings } from "./snapshot.ts";
 
 /** The behaviour of a known field manager. */
@@ -29,6 +29,11 @@ export function getTypicalKind(owner: ManagerIdentity): ManagerKind {
 
 export function getRevertBehavior(kind: ManagerKind): KnownManager["revertsChanges"] {
   return traitsByManagerKind[kind].reverts;
+}
+
+/** Takes what `.field-ownership.yaml` says about manager names, and nothing else of a path's rules. */
+export function toManagerNameSettings(rules: Pick<PathRule, keyof ManagerNameSettings> | undefined): ManagerNameSettings {
+  return { aliases: rules?.aliases ?? {}, us: rules?.us ?? [], roles: rules?.roles };
 }
 
 /** The role that the user gave this manager name. An exact name wins over a pattern. */

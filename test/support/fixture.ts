@@ -31,11 +31,11 @@
 import { findOtherTrackingUnit } from "../../server/repository/deployers/otherUnit.ts";
 import { adjustApplierForDeployer, resolvePrunedObjects } from "../../server/repository/deployers/policy.ts";
 import { findReinstall } from "../../server/unit/analysis/reinstalls.ts";
-import { readObjectKey } from "../../server/unit/liveState/liveStore.ts";
 import type { Value } from "../../shared/fieldpath/value.ts";
 import { stringAt } from "../../shared/fieldpath/value.ts";
 import { parseDocumentTrees } from "../../shared/manifest/documents.ts";
 import type { ManifestDocument } from "../../shared/manifest/model.ts";
+import { readObjectKey } from "../../shared/manifest/objectKey.ts";
 import { parseDocument } from "../../shared/manifest/parseDocument.ts";
 import { inferApplier } from "../../shared/ownership/appliers/inferApplier.ts";
 import { updateOwnershipHistory } from "../../shared/ownership/fields/ownershipChanges.ts";

@@ -1,8 +1,9 @@
 /** Renders a unit of the base, to learn its files and where each object came from. */
+
+import { readObjectKey } from "../../../shared/manifest/objectKey.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";
 import { toWorkingTreePath } from "../../io/files/mounts.ts";
 import type { ApplyUnit } from "../../repository/deployers/applyUnit.ts";
-import { readObjectKey } from "../../unit/liveState/liveStore.ts";
 import type { Sides } from "../changes/changedInputs.ts";
 
 /** Its paths are those of the working tree. */

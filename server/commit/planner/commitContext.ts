@@ -1,7 +1,7 @@
 /** Answers what running a commit asks of the cluster and the repository. */
 import { valueAt } from "../../../shared/fieldpath/value.ts";
+import { readObjectKey } from "../../../shared/manifest/objectKey.ts";
 import { getUpToDateLiveObject } from "../../../shared/ownership/snapshot.ts";
-import { readObjectKey } from "../../unit/liveState/liveStore.ts";
 import type { PlanningSession } from "../../unit/types/session.ts";
 import type { CommitContext } from "../ordering/model.ts";
 import type { UnitSelection } from "../selection/selectUnits.ts";

@@ -1,10 +1,10 @@
 /** Answers what resolving a commit's references asks of the repository, whose other units may offer or need the same objects. */
 
 import { groupBy } from "../../../shared/fieldpath/collections.ts";
+import { readObjectKey } from "../../../shared/manifest/objectKey.ts";
 import type { Target } from "../../../shared/ownership/references.ts";
 import { generatedSourceKind } from "../../io/files/index/providedNames.ts";
 import type { ApplyUnit } from "../../repository/deployers/applyUnit.ts";
-import { readObjectKey } from "../../unit/liveState/liveStore.ts";
 import { listWrittenLinks, type WrittenLink } from "../../unit/queries/writtenLinks.ts";
 import type { PredictedUnit } from "../../unit/types/plan.ts";
 import type { ReferenceContext } from "../ordering/brokenReferences.ts";

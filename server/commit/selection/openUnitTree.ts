@@ -1,6 +1,7 @@
 /** Opens the units of one revision for planning: indexes its repository once, and selects the units of the input files. */
 
 import path from "node:path";
+import { readObjectKey } from "../../../shared/manifest/objectKey.ts";
 import { isPodPolicy, toPodPolicyChange } from "../../../shared/ownership/admission/model.ts";
 import type { Cluster } from "../../io/cluster/ports.ts";
 import type { Revision } from "../../io/files/git/revision.ts";
@@ -9,7 +10,6 @@ import { getUnitEntryFile } from "../../repository/catalog/units.ts";
 import type { ApplyUnit } from "../../repository/deployers/applyUnit.ts";
 import { createChartTargets } from "../../unit/liveState/chartTargets.ts";
 import { createSessionEnvironment } from "../../unit/liveState/environment.ts";
-import { readObjectKey } from "../../unit/liveState/liveStore.ts";
 import { createUnitSession } from "../../unit/session/session.ts";
 import type { InputFileText } from "../../unit/types/plan.ts";
 import type { SessionOptions } from "../../unit/types/session.ts";

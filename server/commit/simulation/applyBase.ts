@@ -9,6 +9,7 @@ import { printJson } from "../../../shared/fieldpath/json.ts";
 import { asMap, fromPlainJson, isMap, mergeValues, stringAt, type Value, valueAt, withEntry } from "../../../shared/fieldpath/value.ts";
 import { hookAnnotation } from "../../../shared/manifest/helmMetadata.ts";
 import { readDocumentsAsKubectl } from "../../../shared/manifest/kubectlValues.ts";
+import { readObjectKey } from "../../../shared/manifest/objectKey.ts";
 import { inferApplierForFirstApply } from "../../../shared/ownership/appliers/inferApplier.ts";
 import { predictStoredObject } from "../../../shared/ownership/comparison/storedObject.ts";
 import { maskSecret } from "../../../shared/ownership/secrets.ts";
@@ -20,7 +21,6 @@ import { listTrackingMetadata, storesRelease, type TrackingMetadata } from "../.
 import type { ApplyUnit } from "../../repository/deployers/applyUnit.ts";
 import { getToolProfile, isSyncHook } from "../../repository/deployers/tools.ts";
 import { listRenderProblems } from "../../unit/builds/buildFailures.ts";
-import { readObjectKey } from "../../unit/liveState/liveStore.ts";
 import type { BaseGap } from "../changes/unreadableInputs.ts";
 import { planSelectedUnit } from "../planner/planSelection.ts";
 import type { UnitSelection } from "../selection/selectUnits.ts";

@@ -1,11 +1,11 @@
 /** Decides when the user's changes are planned again. One plan runs at a time, after typing has paused, and an edit cancels it. */
 
 import { getOrCompute } from "../../../shared/fieldpath/collections.ts";
+import { readObjectKey } from "../../../shared/manifest/objectKey.ts";
 import type { WorkspaceOptions } from "../../commit/planner/workspaces.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";
 import { findRepositoryRoot } from "../../io/files/findFiles.ts";
 import { formatStackWithoutMessage } from "../../io/process/safeStack.ts";
-import { readObjectKey } from "../../unit/liveState/liveStore.ts";
 import { rankByUrgency } from "../../unit/plan/summary.ts";
 import type { Plan } from "../../unit/types/plan.ts";
 import { type ComparisonPlanner, type ComparisonRequest, createComparisonPlanner } from "./comparison.ts";

@@ -3,6 +3,7 @@ import { getOrCompute, memoize } from "../../../shared/fieldpath/collections.ts"
 import { equalValues } from "../../../shared/fieldpath/compare.ts";
 import { printJson } from "../../../shared/fieldpath/json.ts";
 import { isMap, stringAt, type Value, type ValueMap } from "../../../shared/fieldpath/value.ts";
+import { readObjectKey } from "../../../shared/manifest/objectKey.ts";
 import { parseDirectiveComments } from "../../../shared/manifest/parseDocument.ts";
 import type { RenderFacts } from "../../../shared/ownership/renderFacts.ts";
 import { type IncrementalGraph, isSameJson } from "../../io/caching/graph.ts";
@@ -11,7 +12,6 @@ import type { RenderedUnit } from "../../repository/catalog/renderings.ts";
 import { getObjectId } from "../../repository/deployers/objectId.ts";
 import { installsCrds } from "../../repository/render/helm/release.ts";
 import type { RenderedObject, Rendering } from "../../repository/render/model.ts";
-import { readObjectKey } from "../liveState/liveStore.ts";
 import type { OpenFile } from "../openFiles/openFile.ts";
 import type { FileApplyContext, OpenFiles } from "../openFiles/openFiles.ts";
 

@@ -4,6 +4,7 @@
 
 import { getOrCompute, memoize } from "../../../shared/fieldpath/collections.ts";
 import type { Value } from "../../../shared/fieldpath/value.ts";
+import { readObjectKey } from "../../../shared/manifest/objectKey.ts";
 import { readCrdKindNames } from "../../../shared/schema/fromCrd.ts";
 import { LRUCache } from "../../io/caching/lruCache.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";
@@ -12,7 +13,6 @@ import { readDeployerConfig } from "../../repository/deployers/deployedBy.ts";
 import type { SkippedCrd } from "../../repository/deployers/preflight.ts";
 import { installsCrds } from "../../repository/render/helm/release.ts";
 import type { SnapshotDependencies } from "../analysis/snapshots.ts";
-import { readObjectKey } from "../liveState/liveStore.ts";
 import { isComparedWithLive } from "../openFiles/documentCache.ts";
 import type { OpenFile } from "../openFiles/openFile.ts";
 import type { UnitBuild } from "./builds.ts";

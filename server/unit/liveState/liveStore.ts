@@ -5,6 +5,7 @@
 
 import { getOrCompute } from "../../../shared/fieldpath/collections.ts";
 import { stringAt, type Value } from "../../../shared/fieldpath/value.ts";
+import { readObjectKey } from "../../../shared/manifest/objectKey.ts";
 import type { LiveLookupResult } from "../../../shared/ownership/snapshot.ts";
 import { type Derived, isSameJson } from "../../io/caching/graph.ts";
 import { LRUCache } from "../../io/caching/lruCache.ts";
@@ -134,11 +135,6 @@ export function createLiveObjectStore(environment: SessionEnvironment, kinds: Ki
       void clusterPromise?.then((client) => client.dispose()).catch(() => undefined);
     },
   };
-}
-
-export function readObjectKey(object: Value): ObjectKey {
-  const [namespace, name = ""] = ["namespace", "name"].map((key) => stringAt(object, "metadata", key));
-  return { apiVersion: stringAt(object, "apiVersion") ?? "", kind: stringAt(object, "kind") ?? "", namespace, name };
 }
 
 function isSameStoredAnswer(before: SavedObjectOrLiveAnswer, after: SavedObjectOrLiveAnswer): boolean {

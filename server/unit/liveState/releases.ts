@@ -14,6 +14,7 @@ import {
   releaseSecretPrefix,
   toReleaseRevisions,
 } from "../../../shared/manifest/helmMetadata.ts";
+import { readObjectKey } from "../../../shared/manifest/objectKey.ts";
 import { parseDocument } from "../../../shared/manifest/parseDocument.ts";
 import { mayApplyManifests } from "../../../shared/ownership/managers.ts";
 import type { LiveObject, Snapshot } from "../../../shared/ownership/snapshot.ts";
@@ -28,7 +29,7 @@ import { type ClusterObjectId, type ClusterObjectKey, getClusterObjectId, getTar
 import type { HelmReleaseStatus, ReadableHelmRelease } from "../types/plan.ts";
 import { connectOffMessage } from "./consent.ts";
 import type { SessionEnvironment } from "./environment.ts";
-import { type LiveObjectStore, readObjectKey } from "./liveStore.ts";
+import type { LiveObjectStore } from "./liveStore.ts";
 import { type ReleaseHistory, summarizeRevisions } from "./releaseHistory.ts";
 
 export interface HelmReleaseStore {

@@ -1,6 +1,7 @@
 /** Tracks the open files and each one's configuration: role, target cluster and applier. */
 
 import { groupBy } from "../../../shared/fieldpath/collections.ts";
+import { toManagerNameSettings } from "../../../shared/ownership/managers.ts";
 import { hasSameElements, type IncrementalGraph, isSameJson } from "../../io/caching/graph.ts";
 import type { FileRole, WorkspaceFiles } from "../../io/files/files.ts";
 import type { DeployerObject } from "../../io/files/index/gitOps.ts";
@@ -57,7 +58,7 @@ export function createOpenFiles(graph: IncrementalGraph, disk: WorkspaceFiles, t
       levels: targets.resolveSeverities(path, rules),
       ignores: targets.listActiveIgnores(rules),
       outOfScope: rules?.outOfScope ?? [],
-      names: { aliases: rules?.aliases ?? {}, us: rules?.us ?? [], roles: rules?.roles },
+      names: toManagerNameSettings(rules),
       deployers: path === undefined ? [] : disk.listAppliedFolders(path).flatMap(({ deployer }) => deployer ?? []),
     };
   }

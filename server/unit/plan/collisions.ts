@@ -1,6 +1,7 @@
 /** Reports an object that is sent while its predecessor still holds an exclusive key. */
 import { getOrCompute, groupByEachKey } from "../../../shared/fieldpath/collections.ts";
 import { asMap, listAt, stringAt, type Value } from "../../../shared/fieldpath/value.ts";
+import { readObjectKey } from "../../../shared/manifest/objectKey.ts";
 import { type ExclusiveKey, listExclusiveKeys, rivalsByKind, takesOverAutoscaler } from "../../../shared/ownership/exclusiveKeys.ts";
 import { decodeLiveObject, getUpToDateLiveObject } from "../../../shared/ownership/snapshot.ts";
 import { composeKubectlCommand, formatResourceArgument, toAdvisedCommand } from "../../../shared/ownership/text/kubectlCommands.ts";
@@ -12,7 +13,7 @@ import type { ApplyUnit } from "../../repository/deployers/applyUnit.ts";
 import { getObjectId } from "../../repository/deployers/objectId.ts";
 import { deployers } from "../../repository/deployers/registry.ts";
 import { getToolProfile } from "../../repository/deployers/tools.ts";
-import { type LiveObjectStore, readObjectKey } from "../liveState/liveStore.ts";
+import type { LiveObjectStore } from "../liveState/liveStore.ts";
 import type { LiveObjectListCache } from "../liveState/objectLists.ts";
 import type { ObjectFinding, PlanFinding } from "../types/findings.ts";
 import { createFindingAt, type LinkedObject } from "./linkedObjects.ts";

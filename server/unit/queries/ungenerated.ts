@@ -2,6 +2,7 @@
 
 import { getOrCompute } from "../../../shared/fieldpath/collections.ts";
 import { stringAt, type Value } from "../../../shared/fieldpath/value.ts";
+import { readObjectKey } from "../../../shared/manifest/objectKey.ts";
 import { getUpToDateLiveObject } from "../../../shared/ownership/snapshot.ts";
 import { formatList, formatObjectKey } from "../../../shared/ownership/words.ts";
 import { getClusterLookupNamespace } from "../../../shared/ownership/writes/sentObject.ts";
@@ -14,7 +15,6 @@ import type { UnitGeneration } from "../../repository/deployers/unitGeneration.t
 import { findCascadedRemovals, readUntilNoNewObjects } from "../analysis/cascade.ts";
 import { mergeCascadedRemovals } from "../analysis/pruning.ts";
 import type { RemovedObject } from "../analysis/removalFindings.ts";
-import { readObjectKey } from "../liveState/liveStore.ts";
 import { getTargetId } from "../openFiles/targets.ts";
 import { assemblePlan } from "../plan/fragment.ts";
 import { planRemovedObjects, toDeletionGap } from "../plan/planDeletions.ts";

@@ -1,6 +1,5 @@
 /** Tells which deletions and recreations destroy stored data, so that findings say so and no advice leads there. */
 import { listAt, stringAt, type Value, valueAt } from "../../../../shared/fieldpath/value.ts";
-import type { ObjectName } from "../../../../shared/ownership/finding.ts";
 import { getManagerDisplayName } from "../../../../shared/ownership/managers.ts";
 import { getUpToDateLiveObject, type Snapshot } from "../../../../shared/ownership/snapshot.ts";
 import { formatList } from "../../../../shared/ownership/words.ts";
@@ -27,11 +26,6 @@ export function describeDataLostByDeletion(live: Value | undefined): string | un
     default:
       return undefined;
   }
-}
-
-export function readObjectName(live: Value | undefined): ObjectName {
-  const [namespace, name = ""] = ["namespace", "name"].map((key) => stringAt(live, "metadata", key));
-  return { kind: stringAt(live, "kind") ?? "", namespace, name };
 }
 
 export function deletesClaims(statefulSet: Value | undefined, occasion: "whenDeleted" | "whenScaled"): boolean {

@@ -1,10 +1,11 @@
 import { fieldPath } from "../../../../shared/fieldpath/pathElement.ts";
+import { readObjectKey } from "../../../../shared/manifest/objectKey.ts";
 import { getFinalApplyOutcome, listEntriesAdoptedAfterDeletion } from "../../../../shared/ownership/outcome.ts";
 import type { Snapshot } from "../../../../shared/ownership/snapshot.ts";
 import { findInvalidFields } from "../../../../shared/ownership/validation/invalidFields.ts";
 import { formatOwnerNames, formatShortFieldPath } from "../../../../shared/ownership/words.ts";
 import { listInvalidPaths } from "../../../../shared/ownership/writes/decisiveWrite.ts";
-import { describeDataLostByDeletion, readObjectName } from "../advice/dataLoss.ts";
+import { describeDataLostByDeletion } from "../advice/dataLoss.ts";
 import type { Rule } from "../rule.ts";
 import { explainInvalidField } from "../validity/invalidField.ts";
 
@@ -39,7 +40,7 @@ export const recreatesObject: Rule = {
     const failsToCreate = getFinalApplyOutcome(snapshot).verdict === "refused";
     const effect = `delete ${losesData ? `this ${snapshot.object.kind}` : "the object"} and ${failsToCreate ? "fail to create it" : "create it again"}`;
     const verdict = losesData ? "losesData" : "changes";
-    const lostObjects = [readObjectName(live)];
+    const lostObjects = [readObjectKey(live)];
     if (refusedSnapshot === undefined) {
       const statement = { path: fieldPath("kind"), verdict, lostObjects, detail: `${effect}: ${because}` } as const;
       report(

@@ -1,11 +1,12 @@
 import { fieldPath } from "../../../../shared/fieldpath/pathElement.ts";
 import { stringAt } from "../../../../shared/fieldpath/value.ts";
+import { readObjectKey } from "../../../../shared/manifest/objectKey.ts";
 import type { PrunedObject } from "../../../../shared/ownership/applyPolicy.ts";
 import type { AdvisedCommand, Finding, FindingStatement } from "../../../../shared/ownership/finding.ts";
 import { decodeLiveObject, type LiveSource } from "../../../../shared/ownership/snapshot.ts";
 import { composeKubectlCommand, formatResourceArgument, toAdvisedCommand } from "../../../../shared/ownership/text/kubectlCommands.ts";
 import { formatList, formatObjectKey, pluralize } from "../../../../shared/ownership/words.ts";
-import { describeDataLostByDeletion, findAbandonedClaims, readObjectName } from "../advice/dataLoss.ts";
+import { describeDataLostByDeletion, findAbandonedClaims } from "../advice/dataLoss.ts";
 import type { Rule } from "../rule.ts";
 
 /**
@@ -79,7 +80,7 @@ export function describePrunedObjects(
   return {
     path,
     severity: "warning",
-    lostObjects: lostObjects.map(({ live }) => readObjectName(live)),
+    lostObjects: lostObjects.map(({ live }) => readObjectKey(live)),
     ...chooseVerdict(firstDeletedObject),
     detail: [`delete ${formatList(deletedNames)}: ${cause}`, firstDeletedObject.race ?? []].flat().join(". "),
     advice: adviseOnKeepingObject(firstDeletedObject),
@@ -124,5 +125,5 @@ function buildKeepCommand(object: PrunedObject, source: LiveSource): AdvisedComm
 }
 
 function formatObjectName({ live }: PrunedObject): string {
-  return formatObjectKey(readObjectName(live));
+  return formatObjectKey(readObjectKey(live));
 }

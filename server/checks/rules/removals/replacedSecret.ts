@@ -3,6 +3,7 @@
 import { fieldPath } from "../../../../shared/fieldpath/pathElement.ts";
 import { has } from "../../../../shared/fieldpath/set.ts";
 import { isMap, stringAt, type Value, valueAt } from "../../../../shared/fieldpath/value.ts";
+import { readObjectKey } from "../../../../shared/manifest/objectKey.ts";
 import {
   externalSecretManagerPrefix,
   findOwningExternalSecret,
@@ -13,7 +14,6 @@ import {
 import { mergeStringDataIntoData } from "../../../../shared/ownership/secrets.ts";
 import { getUpToDateLiveObject, type Snapshot } from "../../../../shared/ownership/snapshot.ts";
 import { formatList, formatOwnerNames, pluralize } from "../../../../shared/ownership/words.ts";
-import { readObjectName } from "../advice/dataLoss.ts";
 import { isEmptySecretValue, listFilledSecretKeys } from "../advice/secrets.ts";
 import type { RuleFinding } from "../rule.ts";
 
@@ -47,7 +47,7 @@ export function describeReplacedSecret(snapshot: Snapshot): readonly RuleFinding
     {
       path: hasTargetName ? fieldPath("spec", "target", "name") : fieldPath("metadata", "name"),
       ...chooseVerdict(losesData, isComplete),
-      lostObjects: [readObjectName(secret)],
+      lostObjects: [readObjectKey(secret)],
       detail,
       advice: `To keep ${pronoun}, set target.creationPolicy: Merge${companionEdit}, which never creates the Secret, or choose another target.name`,
     },
