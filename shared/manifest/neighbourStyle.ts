@@ -2,7 +2,7 @@
 import { isMap, isScalar, isSeq, Scalar } from "yaml";
 import { groupBy } from "../fieldpath/collections.ts";
 import type { CollectionNode, ListNode, YamlNode } from "../yaml/node.ts";
-import { printFlowStyleYaml, type YamlStyler } from "./printYaml.ts";
+import { printFlowStyleYaml, printYaml, type YamlStyler } from "./printYaml.ts";
 
 /** A few items show the style of a list, however long it is. */
 const maxNeighbours = 20;
@@ -13,7 +13,7 @@ export function followItemsOf(text: string, list: ListNode): YamlStyler {
   return {
     padsFlowCollections: neighbours.some((node) => startsWithPadding(text, node)),
     restyle(root) {
-      for (const item of isSeq(root) ? root.items : []) restyleLike(item, neighbours);
+      for (const item of isSeq(root) ? root.items : []) restyleLike(item, neighbours, { isInFlow: list.flow, isItem: true });
     },
   };
 }
@@ -32,9 +32,15 @@ function startsWithPadding(text: string, node: YamlNode): boolean {
   return node.kind === "map" && node.flow ? text[node.start + 1] === " " : node.entries.some(({ value }) => startsWithPadding(text, value));
 }
 
+/** Where a new node stands. A flow collection needs quotes around more strings than a block does. */
+interface Place {
+  readonly isInFlow: boolean;
+  readonly isItem: boolean;
+}
+
 /** `node` is a node of the `yaml` package. `models` are the neighbours' nodes at the same place, the nearest first. */
-function restyleLike(node: unknown, models: readonly YamlNode[]): void {
-  if (isScalar(node)) quoteLike(node, models);
+function restyleLike(node: unknown, models: readonly YamlNode[], place: Place): void {
+  if (isScalar(node)) quoteLike(node, models, place);
   if (!isMap(node) && !isSeq(node)) return;
   const kind = isMap(node) ? "map" : "list";
   // An empty collection can only be written in flow style, so it shows no preference.
@@ -42,8 +48,9 @@ function restyleLike(node: unknown, models: readonly YamlNode[]): void {
     (model): model is CollectionNode => model.kind === kind && "entries" in model && model.entries.length > 0,
   );
   if (collections[0]?.flow) node.flow = true;
+  const isInFlow = place.isInFlow || node.flow === true;
   if (isSeq(node)) {
-    for (const item of node.items) restyleLike(item, listLastItems(collections));
+    for (const item of node.items) restyleLike(item, listLastItems(collections), { isInFlow, isItem: true });
     return;
   }
   const getName = ({ key }: { readonly key: unknown }): string => String(isScalar(key) ? key.value : key);
@@ -60,16 +67,25 @@ function restyleLike(node: unknown, models: readonly YamlNode[]): void {
     restyleLike(
       pair.value,
       (modelEntries.get(getName(pair)) ?? []).map(({ value }) => value),
+      { isInFlow, isItem: false },
     );
 }
 
-/** Quotes a string if the nearest neighbour that had the choice is quoted. */
-function quoteLike(node: Scalar, models: readonly YamlNode[]): void {
-  if (typeof node.value !== "string" || node.value.includes("\n")) return;
-  const model = models.find((other) => other.kind === "scalar" && printFlowStyleYaml(other.text) === other.text);
-  if (model?.kind !== "scalar") return;
-  if (model.style === "double") node.type = Scalar.QUOTE_DOUBLE;
-  if (model.style === "single") node.type = Scalar.QUOTE_SINGLE;
+/**
+ * Quotes a string if the nearest neighbour that had the choice is quoted. Where none had, an item of a list still follows its siblings,
+ * since they stand side by side. A string that needs quotes anyway gets the neighbours' kind.
+ */
+function quoteLike(node: Scalar, models: readonly YamlNode[], { isInFlow, isItem }: Place): void {
+  const { value } = node;
+  if (typeof value !== "string" || value.includes("\n")) return;
+  const canBePlain = (text: string): boolean =>
+    isInFlow ? printFlowStyleYaml(text) === text : printYaml([text], { indent: 2, indentSeq: true }) === `- ${text}\n`;
+  const scalars = models.filter((model) => model.kind === "scalar");
+  const nearestQuoted = scalars.find(({ style }) => style === "double" || style === "single");
+  const chooser = scalars.find(({ text }) => canBePlain(text));
+  const model = canBePlain(value) ? (chooser ?? (isItem ? nearestQuoted : undefined)) : nearestQuoted;
+  if (model?.style === "double") node.type = Scalar.QUOTE_DOUBLE;
+  if (model?.style === "single") node.type = Scalar.QUOTE_SINGLE;
 }
 
 /** Gives each key its position. The neighbour that shares the most keys decides, and the keys that it lacks come last. */

@@ -11,6 +11,9 @@ test.each<[string, string, unknown, string]>([
   ["a flow list in a block map", "- from: [{pods: {app: a}}]\n", { from: [{ pods: { app: "b" } }] }, "- from: [{pods: {app: b}}]\n"],
   ["chosen quotes", "- name: 'a'\n  value: \"b\"\n", { name: "c", value: "d" }, "- name: 'c'\n  value: \"d\"\n"],
   ["necessary quotes, which are no style", '- value: "1"\n', { value: "on-call" }, "- value: on-call\n"],
+  ["quotes that only a flow list would need", '- "--hosts=a,b"\n', "--v=2", '- "--v=2"\n'],
+  ["a sibling that needs its quotes", '- "8080"\n', "debug", '- "debug"\n'],
+  ["the kind of quotes, where it needs some", "- value: '1'\n", { value: "2" }, "- value: '2'\n"],
   ["an empty map, which is no style", "- pods: {}\n", { pods: { app: "b" } }, "- pods:\n    app: b\n"],
   ["a flow map, with a line break in the value", "- {run: a}\n", { run: "b\nc" }, '- {run: "b\\nc"}\n'],
 ])("a new item follows %s", (_, neighbour, item, expected) => {
