@@ -31,7 +31,7 @@ interface ChartSource {
 export function toChartSource({ chart, values, flags }: RenderedHelmRelease, folder: string): ChartSource {
   const valuesFiles = values
     .filter((source) => typeof source === "string")
-    .filter((file) => path.isAbsolute(file) && !file.startsWith("/dev/"));
+    .filter((file) => path.isAbsolute(file) && !/^\/dev\/(?:stdin$|fd\/)/.test(file));
   const toRelativePath = (file: string): string => path.relative(folder, file) || ".";
   const omitsArguments = valuesFiles.length < values.length || flags.some((flag) => flag.startsWith("--set"));
   const chartPath = toRelativePath(chart);
