@@ -3,6 +3,8 @@
  * clears the data before it writes its own; the template's `mergePolicy` only chooses among its own keys.
  * Counterparts in Go: its `ApplyTemplate` and `applyOwnership`.
  */
+
+import type { ManagerIdentity } from "../apply/model.ts";
 import { isMap, listAt, stringAt, type Value, valueAt } from "../fieldpath/value.ts";
 import { findControllerReference } from "./controllers.ts";
 
@@ -38,6 +40,12 @@ export function findOwningExternalSecret(secret: Value | undefined): string | un
   const reference = findControllerReference(secret);
   const [apiVersion = "", kind = ""] = [stringAt(reference, "apiVersion"), stringAt(reference, "kind")];
   return isExternalSecret({ apiVersion, kind }) ? stringAt(reference, "name") : undefined;
+}
+
+/** The names of the ExternalSecrets that have written a Secret. Under the policy `Orphan`, only their entries show them. */
+export function listWritingExternalSecrets(entries: readonly ManagerIdentity[]): readonly string[] {
+  const managers = entries.map(({ manager }) => manager).filter((manager) => manager.startsWith(externalSecretManagerPrefix));
+  return [...new Set(managers)].map((manager) => manager.slice(externalSecretManagerPrefix.length));
 }
 
 /** Whether the ExternalSecret's first write to this Secret is still to come, and will be accepted. */

@@ -51,6 +51,8 @@ export interface Snapshot {
    * failed.
    */
   readonly releaseHistory?: "none" | "flawless" | "other" | undefined;
+  /** When the release's deployed revision began, as an RFC 3339 timestamp. */
+  readonly releaseDeployedAt?: string | undefined;
   /** For a custom resource with managedFields entries at other versions: its CRD in the cluster, if that was read. */
   readonly liveCrd?: Value | undefined;
   /** The units of other tools that have deployed the object. */
@@ -62,6 +64,8 @@ export interface Snapshot {
   readonly otherListingRelease?: string | undefined;
   /** For an ExternalSecret: the Secret whose data it is about to replace. */
   readonly replacedSecret?: LiveLookupResult | undefined;
+  /** For a Secret that an ExternalSecret has written without owning it: that ExternalSecret, whose policy decides on the other keys. */
+  readonly writingExternalSecret?: LiveLookupResult | undefined;
   readonly undeployed?: UndeployedFile | undefined;
   /** Why the namespace rejects new objects. Set only without a live object, which would prove that the namespace exists. */
   readonly namespaceProblem?: "missing" | "terminating";

@@ -1,11 +1,16 @@
 /**
- * Looks up what shows a second owner outside a file's own objects: the Secret that an ExternalSecret takes over, a release's HelmRelease,
- * and the manifests of other releases.
+ * Looks up what shows a second owner outside a file's own objects: the Secret that an ExternalSecret takes over, the ExternalSecret that
+ * writes a Secret, a release's HelmRelease, and the manifests of other releases.
  */
 
 import { getOrCompute } from "../../../shared/fieldpath/collections.ts";
 import type { Value } from "../../../shared/fieldpath/value.ts";
-import { findNewlyReplacedSecretName, isExternalSecret } from "../../../shared/ownership/externalSecrets.ts";
+import {
+  findNewlyReplacedSecretName,
+  findOwningExternalSecret,
+  isExternalSecret,
+  listWritingExternalSecrets,
+} from "../../../shared/ownership/externalSecrets.ts";
 import { getUpToDateLiveObject, type Snapshot } from "../../../shared/ownership/snapshot.ts";
 import { type Derived, isSameJson } from "../../io/caching/graph.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";
@@ -21,8 +26,10 @@ import type { LocatedObject, OpenFile } from "../openFiles/openFile.ts";
 export function listSecondOwnerReads(sources: SessionSources, file: OpenFile): readonly ObjectKey[] {
   const externalSecrets = file.text.includes("ExternalSecret") ? sources.documentCache.findManifests(file, isExternalSecret) : [];
   const secretKeys = externalSecrets.flatMap(({ key, value }) => findReplacedSecretKey(sources, file, key, value) ?? []);
+  const objects = file.text.includes("Secret") ? file.parts.flatMap((part) => sources.documentCache.summary(part).objects) : [];
+  const externalSecretKeys = objects.flatMap(({ key }) => findWritingExternalSecretKey(sources, file, key) ?? []);
   const trace = findHelmReleaseTrace(sources, file);
-  return trace === undefined ? secretKeys : [...secretKeys, trace.helmReleaseKey];
+  return [...secretKeys, ...externalSecretKeys, ...(trace === undefined ? [] : [trace.helmReleaseKey])];
 }
 
 /** No Secret is read for an ExternalSecret that has already written it. */
@@ -33,15 +40,28 @@ function findReplacedSecretKey(
   manifest: Value | undefined,
 ): ObjectKey | undefined {
   const name = findNewlyReplacedSecretName(manifest, getUpToDateLiveObject(live.answer(file.target, key)));
-  return name && /^[a-z0-9.-]+$/.test(name) ? { apiVersion: "v1", kind: "Secret", namespace: key.namespace, name } : undefined;
+  return name && objectNamePattern.test(name) ? { apiVersion: "v1", kind: "Secret", namespace: key.namespace, name } : undefined;
 }
 
-export type SecondOwnerFacts = Pick<Snapshot, "replacedSecret" | "upgradingHelmRelease" | "otherListingRelease">;
+/** An owner reference already tells the policy, and several ExternalSecrets can share a Secret only by merging. */
+function findWritingExternalSecretKey({ live }: SessionSources, file: OpenFile, key: ObjectKey): ObjectKey | undefined {
+  const answer = key.kind === "Secret" && key.apiVersion === "v1" ? live.answer(file.target, key) : undefined;
+  if (answer?.state !== "live" || findOwningExternalSecret(answer.live.object) !== undefined) return undefined;
+  const [name, otherName] = listWritingExternalSecrets(answer.live.managedFields);
+  if (name === undefined || otherName !== undefined || !objectNamePattern.test(name)) return undefined;
+  return { apiVersion: "external-secrets.io/v1", kind: "ExternalSecret", namespace: key.namespace, name };
+}
+
+const objectNamePattern = /^[a-z0-9][a-z0-9.-]*$/;
+
+export type SecondOwnerFacts = Pick<Snapshot, "replacedSecret" | "writingExternalSecret" | "upgradingHelmRelease" | "otherListingRelease">;
 
 export function collectSecondOwners(sources: SessionSources, object: LocatedObject, { release }: DeployerConfig): SecondOwnerFacts {
   const { file, summary } = object;
+  const externalSecretKey = findWritingExternalSecretKey(sources, file, summary.key);
   return {
     replacedSecret: findReplacedSecret(sources, object),
+    writingExternalSecret: externalSecretKey && sources.live.answer(file.target, externalSecretKey),
     upgradingHelmRelease: findUpgradingHelmRelease(sources, object),
     otherListingRelease: release && sources.releases.findOtherListingRelease(release, { target: file.target, key: summary.key })?.name,
   };

@@ -137,6 +137,38 @@ test.each(situations)("the editor shows the second owner for %s", async (_, mani
   expect((await session.getDiagnostics("file.yaml")).map(({ message }) => message)).toContainEqual(expect.stringContaining(text));
 });
 
+const unownedSecret = createSecret("externalsecrets.external-secrets.io/portal", "sso");
+const orphanWarning = "ExternalSecret portal writes this Secret with creationPolicy Orphan, and deletes extra at its next refresh";
+
+test.each<[string, readonly Json[], readonly string[]]>([
+  ["has the policy Orphan", [createExternalSecret({ creationPolicy: "Orphan" })], [orphanWarning]],
+  ["has the policy Merge", [createExternalSecret({ creationPolicy: "Merge" })], []],
+  ["never refreshes", [createExternalSecret({ creationPolicy: "Orphan" }, { refreshPolicy: "CreatedOnce" })], []],
+  ["has another target by now", [createExternalSecret({ creationPolicy: "Orphan", name: "other" })], []],
+  ["is gone", [], []],
+])("a key for a Secret without an owner, whose ExternalSecret %s", async (_, externalSecrets, texts) => {
+  const messages = await checkManifest(secretManifest, createCluster([unownedSecret, ...externalSecrets]).cluster);
+  expect(messages).toEqual(texts.map((text) => expect.stringContaining(text)));
+});
+
+test("an ExternalSecret that may not be read may have the policy Orphan", async () => {
+  const { cluster } = createCluster([unownedSecret]);
+  const get: Cluster["get"] = async (target, key, signal) => {
+    const answer = await cluster.get(target, key, signal);
+    return answer.state === "absent" ? { state: "denied", source: answer.source, message: "forbidden" } : answer;
+  };
+  expect(await checkManifest(secretManifest, { ...cluster, get })).toEqual([expect.stringContaining("could not be read")]);
+});
+
+test("the editor shows the ExternalSecret with the policy Orphan", async () => {
+  const { cluster } = createCluster([unownedSecret, createExternalSecret({ creationPolicy: "Orphan" })]);
+  const { session, open } = startSession({}, { cluster });
+  onTestFinished(() => session.dispose());
+  open("file.yaml", stringify(secretManifest));
+  await session.waitForLiveReads("file.yaml");
+  expect((await session.getDiagnostics("file.yaml")).map(({ message }) => message)).toContainEqual(expect.stringContaining(orphanWarning));
+});
+
 const templates = ["web", "api"].map((name) => `apiVersion: v1\nkind: ConfigMap\nmetadata: {name: ${name}}\ndata: {level: info}\n`);
 const chart = {
   "shop/Chart.yaml": "apiVersion: v2\nname: shop\nversion: 1.0.0\n",
@@ -178,6 +210,24 @@ test.each([
   const { root: cwd } = folderWith({ ...chart, "live.json": JSON.stringify({ apiVersion: "v1", kind: "List", items }) });
   const messages = await listMessages(`${checkChart} --live live.json`, { cwd, variables: { PATH: pathWithHelm() } });
   expect(messages).toEqual(Array(count).fill(expect.stringContaining("also applied by release other: each upgrade takes it back")));
+});
+
+test.each([
+  ["before", "2026-01-01T00:00:00Z", "error"],
+  ["after", "2026-03-01T00:00:00Z", "warning"],
+])("an object without the release's annotations that was written %s its last upgrade", async (_, time, severity) => {
+  const [member, other] = createMembers("shop");
+  const metadata = {
+    name: "api",
+    namespace: "shop",
+    creationTimestamp: time,
+    managedFields: [createEntry("kubectl-create", ["level"], time)],
+  };
+  const { cluster } = createCluster([member, { ...other, metadata }]);
+  const listReleaseRevisions = async () => [{ number: 1, status: "deployed", startedAt: "2026-02-01T00:00:00Z" }];
+  const world = { cwd: folderWith(chart).root, client: { ...cluster, listReleaseRevisions }, variables: { PATH: pathWithHelm() } };
+  const { findings }: JsonReport = JSON.parse((await cli(`${checkChart} -o json`, world)).stdout);
+  expect(findings).toMatchObject([{ code: "release-ownership", severity }]);
 });
 
 test.each<[string, Json, number]>([

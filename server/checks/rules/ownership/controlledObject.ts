@@ -17,7 +17,8 @@ import type { Rule, RuleFinding } from "../rule.ts";
  *
  * The same holds where you change a field of an object that a cloud's add-on manager or an operator mostly wrote, such as CoreDNS on EKS.
  *
- * An ExternalSecret that owns a Secret deletes every key that it does not write itself, so the message names those of your file.
+ * An ExternalSecret with the creation policy `Owner` or `Orphan` deletes every key of its Secret that it does not write itself, so the
+ * message names those of your file.
  *
  * Not reported where the apply changes nothing, or where your manifest sets the reference itself.
  *

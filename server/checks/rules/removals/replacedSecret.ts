@@ -7,7 +7,9 @@ import { readObjectKey } from "../../../../shared/manifest/objectKey.ts";
 import {
   externalSecretManagerPrefix,
   findOwningExternalSecret,
+  findReplacedSecretName,
   getCreationPolicy,
+  listWritingExternalSecrets,
   listWrittenKeys,
   takesOverSecret,
 } from "../../../../shared/ownership/externalSecrets.ts";
@@ -61,12 +63,15 @@ function chooseVerdict(losesData: boolean, isCertain: boolean): Pick<RuleFinding
   return losesData ? { verdict: "mayLoseData", dataLoss: true } : { verdict: "possiblyChanges" };
 }
 
-/** For a Secret that an ExternalSecret owns: the file's keys that it deletes after each apply. */
-export function describeDiscardedSecretKeys({ object, live }: Snapshot): RuleFinding | undefined {
+/** For a Secret that an ExternalSecret writes: the file's keys that it deletes after each apply. */
+export function describeDiscardedSecretKeys(snapshot: Snapshot): RuleFinding | undefined {
+  const { object, live, writingExternalSecret } = snapshot;
   const secret = object.kind === "Secret" ? getUpToDateLiveObject(live) : undefined;
-  const owner = findOwningExternalSecret(secret);
-  if (owner === undefined) return undefined;
+  if (secret === undefined) return undefined;
   const entries = "live" in live ? live.live.managedFields : [];
+  const owner = findOwningExternalSecret(secret);
+  const name = owner ?? (writingExternalSecret && listWritingExternalSecrets(entries)[0]);
+  if (name === undefined) return undefined;
   // A key that the cluster has is the ExternalSecret's, unless only others are recorded for it.
   const isFetched = (key: string): boolean => {
     const owners = entries.filter(({ fields }) => has(fields, fieldPath("data", key)));
@@ -74,13 +79,44 @@ export function describeDiscardedSecretKeys({ object, live }: Snapshot): RuleFin
     return valueAt(secret, "data", key) !== undefined && !isOthers;
   };
   const keys = listKeys(mergeStringDataIntoData(object.value)).filter((key) => !isFetched(key));
-  // A key that has survived in the cluster shows that the ExternalSecret does not clear the data, or not now.
-  if (keys.every((key) => valueAt(secret, "data", key) !== undefined)) return undefined;
+  const statement =
+    owner === undefined ? describeClearingWithoutOwning(snapshot, secret, name, keys) : describeClearingByOwner(secret, name, keys);
+  if (statement === undefined) return undefined;
   return {
     path: fieldPath("kind"),
+    ...statement,
+    advice: `Move ${pluralize(keys.length, "that key", "these keys")} to another Secret, or set target.creationPolicy: Merge in ExternalSecret ${name}`,
+  };
+}
+
+type Statement = Pick<RuleFinding, "verdict" | "detail">;
+
+function describeClearingByOwner(secret: Value, name: string, keys: readonly string[]): Statement | undefined {
+  // A key that has survived in the cluster shows that the ExternalSecret does not clear the data, or not now.
+  if (keys.every((key) => valueAt(secret, "data", key) !== undefined)) return undefined;
+  return { verdict: "reverted", detail: `ExternalSecret ${name} owns this Secret, and deletes ${formatList(keys)} again` };
+}
+
+/** Under the policy `Orphan`, a foreign key survives until the next refresh, so the Secret alone does not tell it from `Merge`. */
+function describeClearingWithoutOwning(
+  { object, writingExternalSecret: answer }: Snapshot,
+  secret: Value,
+  name: string,
+  keys: readonly string[],
+): Statement | undefined {
+  if (answer === undefined || answer.state === "absent" || answer.state === "pending" || keys.length === 0) return undefined;
+  const externalSecret = getUpToDateLiveObject(answer);
+  if (externalSecret === undefined) {
+    if (keys.some((key) => valueAt(secret, "data", key) !== undefined)) return undefined;
+    const detail = `ExternalSecret ${name} writes this Secret, and could not be read. With creationPolicy Orphan, it deletes ${formatList(keys)} again`;
+    return { verdict: "note", detail };
+  }
+  if (findReplacedSecretName(externalSecret) !== object.name) return undefined;
+  if (stringAt(externalSecret, "spec", "refreshPolicy") === "CreatedOnce") return undefined;
+  const policy = getCreationPolicy(externalSecret);
+  return {
     verdict: "reverted",
-    detail: `ExternalSecret ${owner} owns this Secret, and deletes ${formatList(keys)} again`,
-    advice: `Move ${pluralize(keys.length, "that key", "these keys")} to another Secret, or set target.creationPolicy: Merge in ExternalSecret ${owner}`,
+    detail: `ExternalSecret ${name} writes this Secret with creationPolicy ${policy}, and deletes ${formatList(keys)} at its next refresh`,
   };
 }
 
