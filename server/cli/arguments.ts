@@ -52,6 +52,8 @@ export interface CheckOptions extends ClusterOptions {
   readonly verify: boolean;
   /** Treats an object that could not be checked as a failure. */
   readonly strict: boolean;
+  /** The text report prints long commands too. */
+  readonly printsFullCommands?: boolean;
   /** The causes and kinds that need not be checked. */
   readonly outOfScope?: readonly string[];
   readonly changedSince?: string | undefined;

@@ -44,6 +44,11 @@ function parseShard(text: string): CheckOptions["shard"] {
   return { index, count };
 }
 
+const fullCommandFlags: FlagGroup<Pick<CheckOptions, "printsFullCommands">> = {
+  flags: [{ name: "full-commands", description: "print the long commands that the text report leaves out" }],
+  read: (parsedFlags) => (parsedFlags.getBoolean("full-commands") ? { printsFullCommands: true } : {}),
+};
+
 export const planFlags: FlagGroup<Omit<CheckOptions, "verify">> = combineFlags(
   inputFlags,
   clusterFlags,
@@ -51,6 +56,7 @@ export const planFlags: FlagGroup<Omit<CheckOptions, "verify">> = combineFlags(
   applyMethodFlags,
   createOutputFlags("text", "json", "markdown", "github", "gitlab", "sarif"),
   colorFlags,
+  fullCommandFlags,
   strictFlags,
   ciFlags,
 );

@@ -1,6 +1,7 @@
 /** `migrate --retire`: previews the retirement of former deployers, and gives its command or script, and an undo script. */
 import { composeCommandLine } from "../../shared/ownership/text/kubectlCommands.ts";
-import { allManagers, formatRetirements, planObjectRetirement, type RetiredObject } from "../commit/migrate/retirements.ts";
+import { allManagers } from "../checks/rules/retirement/retirementText.ts";
+import { formatRetirements, planObjectRetirement, type RetiredObject } from "../commit/migrate/retirements.ts";
 import { writeScript } from "../commit/migrate/scripts.ts";
 import type { ObjectKey } from "../io/cluster/ports.ts";
 import { countActions, listSentObjects } from "../unit/plan/summary.ts";

@@ -2,8 +2,16 @@
 
 import { styleText } from "node:util";
 import { printPath } from "../../shared/fieldpath/printPath.ts";
-import { composeFindingHeadline, describeAdvisedCommand, type Severity } from "../../shared/ownership/finding.ts";
+import {
+  type AdvisedCommand,
+  composeFindingHeadline,
+  describeAdvisedCommand,
+  describeCommandOrPreview,
+  type Severity,
+} from "../../shared/ownership/finding.ts";
+import { getTypicalKind } from "../../shared/ownership/managers.ts";
 import { findMostCommonString, formatCount, formatObjectKey } from "../../shared/ownership/words.ts";
+import { applyConflict } from "../checks/rules/ownership/applyConflict.ts";
 import { namespaceMissing } from "../checks/rules/validity/namespaces.ts";
 import { unknownKind } from "../checks/rules/validity/unknownKind.ts";
 import type { SourceLocation } from "../repository/deployers/applyUnit.ts";
@@ -37,21 +45,23 @@ const maxListedRepeatFindings = 10;
 const countedCodes: ReadonlySet<string> = new Set([unknownKind.code, namespaceMissing.code]);
 /** A longer report is cut short if the cluster may be the wrong one. */
 const maxLinesOnWrongCluster = 14;
+/** A longer command would bury the findings around it. */
+const maxPrintedCommandLength = 400;
 
 /**
  * Formats each object's findings, followed by the API server's response for it. Identical findings are printed once, and hints are omitted.
  */
-export function printTextReport(run: PlanRun, useColor: boolean): string {
+export function printTextReport(run: PlanRun, useColor: boolean, printsFullCommands = false): string {
   const styles = createTextStyles(useColor);
   const plans = foldProblems(run.plans, "terminal");
   const groups = groupFindingsByCause(plans);
   const groupsByFirstFinding = new Map(groups.map((group) => [group[0].finding, group]));
   const printedServerMessages = new Set<string>();
-  const printedCommands = new Set<string>();
+  const describeCommand = createCommandDescriber(printsFullCommands);
   const formatFindings = (findings: readonly PlanFinding[]): string[] =>
     findings.flatMap((finding) => {
       const group = groupsByFirstFinding.get(finding);
-      return group === undefined ? [] : formatFindingGroup(run, group, styles, printedCommands);
+      return group === undefined ? [] : formatFindingGroup(run, group, styles, describeCommand);
     });
   const subjects: readonly (Pick<Partial<PlannedObject>, "object" | "serverMessage" | "verified"> & {
     findings: readonly PlanFinding[];
@@ -93,17 +103,39 @@ function formatServerAnswer(object: PlannedObject["object"], heading: string, li
   return [`${formatObjectKey(object)}: ${heading}`, ...lines.map((line) => `  ${line}`)].map(sanitizeLine).join("\n");
 }
 
+/** One command may settle many findings, so each is printed once. */
+function createCommandDescriber(printsFullCommands: boolean): (command: AdvisedCommand) => string {
+  const printedLines = new Set<string>();
+  return (command) => {
+    const { line, purpose, previewLine } = command;
+    if (!printsFullCommands && previewLine !== undefined) return describeCommandOrPreview(command);
+    if (!printsFullCommands && line.length > maxPrintedCommandLength)
+      return `To ${purpose}, run the command that --full-commands prints here`;
+    if (printedLines.has(line)) return `To ${purpose}, run the command above`;
+    printedLines.add(line);
+    return describeAdvisedCommand(command);
+  };
+}
+
+/** No autoscaler is looked up, and its entry outlives it. The editor's hover shows that entry, so the terminal names it too. */
+function describeAutoscalerEvidence({ managers, code }: PlanFinding): readonly string[] {
+  const entry =
+    code === applyConflict.code
+      ? managers.find((owner) => owner.subresource === "scale" && getTypicalKind(owner) === "autoscaler")
+      : undefined;
+  return entry === undefined
+    ? []
+    : [`managedFields shows that "${entry.manager}" has scaled it. Whether an autoscaler still exists was not checked`];
+}
+
 function formatFindingGroup(
   run: PlanRun,
   [{ plan, finding }, ...repeats]: FindingGroup,
   styles: TextStyles,
-  printedCommands: Set<string>,
+  describeCommand: (command: AdvisedCommand) => string,
 ): string {
   const { code, severity, advice, command, file, range } = finding;
-  // One command may settle many findings, and be thousands of characters long.
-  const commandHelp =
-    command && (printedCommands.has(command.line) ? `To ${command.purpose}, run the command above` : describeAdvisedCommand(command));
-  if (command !== undefined) printedCommands.add(command.line);
+  const commandHelp = command && describeCommand(command);
   const prefix = `${styles.strong(`${formatLocation(run, plan, finding)}:`)} ${styles.severity(severity, `${severity}:`)}`;
   const object = getSubject(finding);
   const listedCount = countedCodes.has(code) ? 0 : maxListedRepeatFindings;
@@ -122,6 +154,7 @@ function formatFindingGroup(
       squiggle: (text) => styles.severity(severity, text),
     }),
     ...[advice, commandHelp].flatMap((help) => (help === undefined ? [] : `  ${styles.strong("help:")} ${sanitizeLine(help)}`)),
+    ...describeAutoscalerEvidence(finding).map((note) => `  ${styles.strong("note:")} ${sanitizeLine(note)}`),
     ...finding.related.map((note) => `${formatLocation(run, plan, note)}: note: ${sanitizeLine(note.message)}`),
     ...repeats.slice(0, listedCount).map(formatRepeat),
     ...(repeats.length > listedCount ? [`  and for ${repeats.length - listedCount} more; -o json lists all`] : []),

@@ -88,6 +88,8 @@ export interface AdvisedCommand {
   readonly effect: CommandEffect;
   /** Sentences that list all its consequences, which the editor shows before it copies the line. */
   readonly preview?: readonly string[];
+  /** For a retirement, whose patch is too long to read: the `migrate --retire` command that previews it, without its inputs. */
+  readonly previewLine?: string | undefined;
   /** The line names no context, because the live object was read from a file. */
   readonly lacksContext?: boolean;
   /** The file as it is must not be applied before the command has run. */
@@ -101,9 +103,19 @@ export function describeAdvisedCommand({ line, purpose, lacksContext }: AdvisedC
   return `To ${purpose}, run \`${line}\`${lacksContext ? " against its cluster" : ""}`;
 }
 
+/** Like `describeAdvisedCommand`, but names the command that previews a retirement in place of its patch. */
+export function describeCommandOrPreview(command: AdvisedCommand): string {
+  const { purpose, previewLine } = command;
+  if (previewLine === undefined) return describeAdvisedCommand(command);
+  return `To ${purpose}, get a preview and the patch from \`${previewLine}\` with the same inputs`;
+}
+
 /** The advice followed by its command. */
-export function composeAdviceWithCommand({ advice, command }: Advice): string | undefined {
-  return command === undefined ? advice : [advice ?? [], describeAdvisedCommand(command)].flat().join(". ");
+export function composeAdviceWithCommand(
+  { advice, command }: Advice,
+  describeCommand: (command: AdvisedCommand) => string = describeAdvisedCommand,
+): string | undefined {
+  return command === undefined ? advice : [advice ?? [], describeCommand(command)].flat().join(". ");
 }
 
 /** The message followed by its command. */

@@ -230,7 +230,7 @@ const knownManagerProfiles: readonly ManagerProfile[] = [
   { name: "kube-*", kind: "controller", displayName: quotedManagerNameTemplate },
   { name: "vpa-*", kind: "autoscaler", displayName: autoscalerDisplayName },
   { name: "recommender-amd64", kind: "autoscaler", displayName: autoscalerDisplayName },
-  { name: "*autoscaler*", kind: "autoscaler", displayName: autoscalerDisplayName },
+  { name: "*autoscaler*", kind: "autoscaler", displayName: quotedManagerNameTemplate },
   { name: "keda", kind: "autoscaler", displayName: "KEDA" },
   { name: "keda-*", kind: "autoscaler", displayName: "KEDA" },
   { name: "capi-*", kind: "controller", displayName: "Cluster API" },

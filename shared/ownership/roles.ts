@@ -12,6 +12,7 @@ import {
   emptySet,
   equalSets,
   type FieldSet,
+  hasAtOrBelow,
   intersection,
   iteratePaths,
   leaves,
@@ -113,7 +114,7 @@ function inferRole(context: RoleContext, entry: ManagerEntry): ConfigurableRole 
   if (typicalRole === "deployer") return isReconcilingItsOwnKind(entry) ? "controller" : "deployer";
   if (typicalKind !== "program" || fields === undefined) return typicalRole;
   if (hasDeploymentRecord({ operation, fields }) && measureOverlap(context, fields).isLikeManifest) return "deployer";
-  return operation === "Apply" && coversMostOfManifest(context, manager, fields) ? "deployer" : "unknown";
+  return operation === "Apply" && looksLikeEarlierApply(context, manager, fields) ? "deployer" : "unknown";
 }
 
 /** Flux and Argo CD also write finalizers and operations to their own objects, which they did not deploy by that. */
@@ -131,10 +132,14 @@ function hasDeploymentRecord(entry: Pick<ManagedFieldsEntry, "operation" | "fiel
 const getTrackingLabelPresence = memoize((fields: FieldSet): boolean => [...iteratePaths(fields)].some(isTrackingLabel));
 
 /** One shared field is common between teams that share an object, so it counts only for a name that sounds like a pipeline. */
-function coversMostOfManifest(context: RoleContext, manager: string, fields: FieldSet): boolean {
+function looksLikeEarlierApply(context: RoleContext, manager: string, fields: FieldSet): boolean {
   const { sharedCount, manifestCount, isLikeManifest } = measureOverlap(context, fields);
+  // The file may have grown since. An apply that only adds to a workload does not repeat its selector.
+  if (sharedCount >= 3 && hasAtOrBelow(fields, selectorPath)) return true;
   return isLikeManifest && sharedCount * 2 >= manifestCount && (sharedCount >= 2 || pipelineNamePattern.test(manager));
 }
+
+const selectorPath = fieldPath("spec", "selector");
 
 const pipelineNamePattern = /(?:^|[^a-z])(?:ci|cd|deploy|deployer|pipeline|jenkins|gitlab|github|tekton|spinnaker|ansible)(?:$|[^a-z])/i;
 

@@ -71,7 +71,8 @@ describe.each(["helm3", "helm4"] as const)("%s", (helm) => {
       helm === "helm3"
         ? ["Apply of store will undo a change made in the cluster with kubectl patch:", ""]
         : ["Apply of store will fail:", " was changed in the cluster with kubectl patch"];
-    const advice = helm === "helm3" ? "" : ". Use the live value, or overwrite it with --server-side=true --force-conflicts";
+    const advice =
+      helm === "helm3" ? "" : ". To undo that edit, apply once with --server-side=true --force-conflicts. To keep it, use the live value";
     const describeImage = (container: string, live: string, file: string): string =>
       helm === "helm3"
         ? `Apply of store will take image back from …:${live} to …:${file}: the live one came from kubectl patch. Use the live value, unless you mean to roll back`

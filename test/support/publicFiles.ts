@@ -46,7 +46,7 @@ const namesByFolder: Readonly<Record<string, string>> = {
 
   "unit/analysis": "analysis commandFixes fileFixes fileObjects",
   "unit/builds": "buildFailures builds chartCrds clusterEvidence fileUnits sourceHover sourceLocations unitFindings",
-  "unit/liveState": "chartTargets dumps environment liveAnswers liveStore releases",
+  "unit/liveState": "chartTargets dumps environment liveAnswers releases",
   "unit/openFiles": "documentCache openFile targets unfinished",
   "unit/plan": `dataLoss fate foldProblems fragment linkedObjects listedFindings openChanges otherCluster planBuild planFile preexisting
     redactValues runUnit scope sharedCreations skipping sourceTexts summary toPlan unitLinks verdicts viewIds`,

@@ -3,7 +3,7 @@ import { has } from "../../../shared/fieldpath/set.ts";
 import { findContestedField } from "../../../shared/ownership/predict.ts";
 import { formatCount, formatList } from "../../../shared/ownership/words.ts";
 import { groupLeftBehindFields, planLeftoverRetirement } from "../rules/removals/leftBehind.ts";
-import { findHalfRemovedItem, planConflictRetirement } from "../rules/retirement/conflictAdvice.ts";
+import { findHalfRemovedItem, planConflictRetirement, planExclusionRetirement } from "../rules/retirement/conflictAdvice.ts";
 import { isAnonymous, planRetirement, type Retirement } from "../rules/retirement/planRetirement.ts";
 import { adviseRetirement, nameRetiredDeployers } from "../rules/retirement/retirementText.ts";
 import type { FindingToFix, FixProvider } from "./fix.ts";
@@ -15,7 +15,7 @@ import { fitTextIntoTitle } from "./titles.ts";
  */
 export const mergeManagedFieldsEntry: FixProvider = {
   id: "hand-over",
-  findingCodes: ["self-conflict", "left-behind", "apply-conflict", "keeps-field", "invalid-field"],
+  findingCodes: ["self-conflict", "left-behind", "apply-conflict", "keeps-field", "invalid-field", "excluded-field"],
   propose(target) {
     const { snapshot, wantsPreferredOnly, wantsHoverLinksOnly } = target;
     const retirement = wantsPreferredOnly || wantsHoverLinksOnly ? undefined : findRetirement(target);
@@ -47,6 +47,8 @@ function findRetirement({ snapshot, code, path }: FindingToFix): Retirement | un
       const item = findHalfRemovedItem(snapshot, path);
       return item === undefined || item.role === "hand" ? undefined : planLeftoverRetirement(snapshot, [item]);
     }
+    case "excluded-field":
+      return planExclusionRetirement(snapshot, path);
     case "keeps-field": {
       const entries = snapshot.live.state === "live" ? snapshot.live.live.managedFields : [];
       return planRetirement(

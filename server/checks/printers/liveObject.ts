@@ -77,7 +77,8 @@ export function printLiveObjectWithOwners(
   }
 
   annotate(parseYaml(yaml, 0).root, { value: object, type: subject.kind.type, path: [], siblings: emptyMap });
-  const headerLines = buildHeader(subject).map((text) => `# ${toSanitizedLine(text)}`);
+  const unownedLines = [...commentsByLine.values()].includes(unownedComment) ? unownedLegend : [];
+  const headerLines = [...buildHeader(subject), ...unownedLines].map((text) => `# ${toSanitizedLine(text)}`);
   const bodyLines = appendComments(yaml.split("\n"), commentsByLine);
   return {
     text: [...headerLines, ...bodyLines].join("\n"),
@@ -142,6 +143,14 @@ function buildHeader({ object, live, names }: LiveObjectWithSchema): string[] {
 
 const ownerCommentLegend = "Each comment names the manager of its line and of everything indented below it";
 
+const unownedComment = "not recorded";
+
+/** Such a value may be a leftover, but `check` cannot tell it from one that admission adds to every object, and so stays quiet. */
+const unownedLegend: readonly string[] = [
+  `"${unownedComment}" is a value without a manager: admission or the server added it, or its manager's entry was lost`,
+  "No server-side apply removes such a value, but kubectl edit does",
+];
+
 /** Formats an entry: "- the autoscaler: kube-controller-manager (by scaling), a controller, last write 2026-11-28 17:40 UTC". */
 function formatManagedFieldsEntry(entry: ManagedFieldsEntry, names: ManagerNameSettings): string {
   const { manager, time } = entry;
@@ -170,7 +179,7 @@ function createOwnerDescriber({ live: { live }, object, kind, names }: LiveObjec
     const { owners } = findFieldOwners(liveWithDataOwners, path, kind.type);
     if (isBlame && owners.length > 0) return owners.map((entry) => `${entry.manager} (${describeOperation(entry)})`).join(", ");
     if (owners.length > 0) return formatList([...new Set(owners.map((entry) => getManagerDisplayName(entry, names)))], owners.length);
-    return isServerDefaulted(findServerDefault({ object, kind }, path, siblings), value, kind) ? "default" : "not recorded";
+    return isServerDefaulted(findServerDefault({ object, kind }, path, siblings), value, kind) ? "default" : unownedComment;
   };
 }
 

@@ -3,13 +3,13 @@ import { fileURLToPath } from "node:url";
 import { createErrorExplainer, noErrorRecognizedMessage } from "../../commit/explain/explainErrors.ts";
 import { decodeText } from "../../io/files/textEncoding.ts";
 import { type CheckOptions, defaultCheckOptions } from "../arguments.ts";
-import { clusterFlags, inputFlags } from "../flagGroups.ts";
+import { applyMethodFlags, clusterFlags, inputFlags, managerFlags } from "../flagGroups.ts";
 import { type CliCommand, combineFlags, UsageError } from "../flags.ts";
 import { exitCodes } from "../model.ts";
 import { planInputs } from "../planInputs.ts";
 import { printLine } from "../printable.ts";
 
-const sourceFlags = combineFlags(inputFlags, clusterFlags);
+const sourceFlags = combineFlags(inputFlags, clusterFlags, managerFlags, applyMethodFlags);
 
 export const explainCommand: CliCommand<{ readonly sources: CheckOptions | undefined }> = {
   name: "explain",

@@ -14,7 +14,7 @@ import type { ObjectDiff } from "./objectDiffs.ts";
 export function printReport(run: PlanRun, diffs: readonly ObjectDiff[], options: CheckOptions, environment: CliEnvironment): string {
   switch (options.output) {
     case "text":
-      return printTextReport(run, shouldUseColor(options, environment)) + printBaseNotes(run);
+      return printTextReport(run, shouldUseColor(options, environment), options.printsFullCommands) + printBaseNotes(run);
     case "json":
       return `${printSafeJson(buildJsonReport(run))}\n`;
     case "markdown":
@@ -29,6 +29,6 @@ export function printReport(run: PlanRun, diffs: readonly ObjectDiff[], options:
 }
 
 /** A code quality or SARIF report goes to a file, so the job's log gets the text report too. */
-export function logFindings(run: PlanRun, { output, color }: CheckOptions, { stderr }: CliEnvironment): void {
-  if (output === "gitlab" || output === "sarif") stderr(printTextReport(run, color === "always") + printBaseNotes(run));
+export function logFindings(run: PlanRun, { output, color, printsFullCommands }: CheckOptions, { stderr }: CliEnvironment): void {
+  if (output === "gitlab" || output === "sarif") stderr(printTextReport(run, color === "always", printsFullCommands) + printBaseNotes(run));
 }

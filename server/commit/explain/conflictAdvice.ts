@@ -1,21 +1,26 @@
 /** Advises on a field conflict from the error text alone, by the role of the manager that owns the field. */
 import type { ManagerIdentity } from "../../../shared/apply/model.ts";
 import { classifyManager } from "../../../shared/ownership/roles.ts";
-import { composeCommandLine } from "../../../shared/ownership/text/kubectlCommands.ts";
+import { capitalize } from "../../../shared/ownership/words.ts";
+import { adviseOnManualEdit } from "../../checks/rules/advice/force.ts";
 import { isPlatformManager } from "../../checks/rules/advice/platforms.ts";
+import { composeRetireCommand } from "../../checks/rules/retirement/retirementText.ts";
 import type { FailedCommand } from "./failedCommand.ts";
 
 export function adviseOnConflict(owner: ManagerIdentity, { options, isHelm }: FailedCommand, isSecret: boolean): string {
   const { role, kind } = classifyManager({ names: { aliases: {}, us: [] } }, owner);
   const force = options.forceConflicts ?? "a forced apply";
-  if (kind === "autoscaler") return "Remove the field from the manifest and let the autoscaler set it";
+  if (kind === "autoscaler") return `If an autoscaler still scales this object, remove the field from the manifest. Otherwise use ${force}`;
   if (role === "controller" || isPlatformManager(owner.manager))
     return "Leave the field to that controller: remove it from the manifest. After a forced apply it would be written again";
+  const retireCommand = composeRetireCommand([owner]);
+  // Only kubectl takes a client-side entry over by itself, which is what `migrate` plans without `--retire`.
   if (kind === "clientSide" || (isHelm && owner.manager === "helm"))
-    return `An earlier client-side apply left this entry. Preview the takeover with kubectl ownership migrate, or use ${force}`;
-  if (role !== "deployer") return `${isSecret ? "Leave the field out" : "Use the live value"}, or overwrite it with ${force}`;
-  const manager = owner.manager.startsWith("-") ? undefined : composeCommandLine([owner.manager]);
-  return `Deploy this field from one place only. If that deployer is no longer used, retire it with kubectl ownership migrate --retire ${manager ?? "MANAGER"}. Overwriting it with ${force} leaves its other fields behind`;
+    return `An earlier client-side apply left this entry. Preview the takeover with ${isHelm && kind === "clientSide" ? retireCommand : "kubectl ownership migrate"}, or use ${force}`;
+  const acceptance = isSecret ? "leave the field out" : "use the live value";
+  if (role === "hand") return adviseOnManualEdit(force, acceptance);
+  if (role !== "deployer") return `${capitalize(acceptance)}, or overwrite it with ${force}`;
+  return `Deploy this field from one place only. If that deployer is no longer used, retire it with ${retireCommand}. Overwriting it with ${force} leaves its other fields behind`;
 }
 
 /** The kinds whose deletion may destroy data, as errors name them. */

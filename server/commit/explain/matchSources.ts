@@ -3,7 +3,7 @@ import { type FieldPath, isAtOrBelow } from "../../../shared/fieldpath/pathEleme
 import { printPath, printPathElement } from "../../../shared/fieldpath/printPath.ts";
 import { has } from "../../../shared/fieldpath/set.ts";
 import type { Value } from "../../../shared/fieldpath/value.ts";
-import { composeAdviceWithCommand } from "../../../shared/ownership/finding.ts";
+import { composeAdviceWithCommand, describeCommandOrPreview } from "../../../shared/ownership/finding.ts";
 import { formatObjectKey, toSanitizedLine } from "../../../shared/ownership/words.ts";
 import type { ApplyErrorSourceLocation } from "../../../shared/protocol/explain.ts";
 import { findBundledKindByName, isNameOfKind } from "../../../shared/schema/kindNames.ts";
@@ -93,7 +93,7 @@ function findErrorSourceInObject(error: ApplyError, plan: Plan, plannedObject: P
   const location = finding ?? (path && states?.locate(path)) ?? plannedObject;
   const source = { ...toFileLocation(plan, location), object: toSanitizedLine(formatObjectKey(plannedObject.object)), isCertain };
   const matchStrength = exactFinding ? 4 : finding ? 3 : isOwnedByManager ? 2 : 1;
-  return { source, matchStrength, advice: finding && composeAdviceWithCommand(finding) };
+  return { source, matchStrength, advice: finding && composeAdviceWithCommand(finding, describeCommandOrPreview) };
 }
 
 /** Returns the longest start of a printed path that the object has. */

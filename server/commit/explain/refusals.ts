@@ -151,7 +151,8 @@ const validationErrors: readonly KnownApplyError[] = [
     pattern:
       /may not be specified when (?:`value`|strategy)|only allowed for updateStrategy|may not have more than one field specified|may not specify more than 1 \w{1,20} type|cannot be both set|may (?:not|only) be used when `type` is/g,
     reason: "cannot be combined with another field",
-    advice: "The other field may be left over in the live object. If so, change both there in one kubectl edit",
+    advice:
+      "The other field may be left over in the live object. If a former deployer holds it, retire that with kubectl ownership migrate --retire. Otherwise change both there in one kubectl edit",
     ruleCodes: ["excluded-field", "invalid-field"],
   },
   { pattern: /field can not be less than/g, reason: "cannot shrink", advice: "Use at least the live size", ruleCodes: ["invalid-field"] },

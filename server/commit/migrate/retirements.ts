@@ -8,7 +8,7 @@ import { buildPatchCommand } from "../../../shared/ownership/text/kubectlCommand
 import { describeUnknownApplier, formatCount, formatObjectKey, toSanitizedLine } from "../../../shared/ownership/words.ts";
 import { findCommandHarm } from "../../checks/rules/commands/harm.ts";
 import { isAnonymous, isRetirable, planRetirement } from "../../checks/rules/retirement/planRetirement.ts";
-import { describeRetirement, maxCommandLength } from "../../checks/rules/retirement/retirementText.ts";
+import { allManagers, describeRetirement, maxCommandLength } from "../../checks/rules/retirement/retirementText.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";
 import { composePatchFromStdin } from "./scripts.ts";
 
@@ -29,9 +29,6 @@ export interface RetiredObject {
   readonly command?: string;
   readonly undoCommand?: string;
 }
-
-/** The value of `--retire` that selects every former deployer. */
-export const allManagers = "all";
 
 /** Undefined if the object has no entry of that manager which can be retired. */
 export function planObjectRetirement(file: string, givenSnapshot: Snapshot, managerName: string): RetiredObject | undefined {

@@ -136,7 +136,7 @@ test("a unit whose objects are all replaced still has its deletions", async () =
 test.each(["live.yaml", "live-after.yaml"])("a field left by Helm is reported with the hand-over (%s)", async (file) => {
   const { run } = await checkFleet("left-by-helm", {}, { isFleet: false, inputs: "-f apps -f clusters", live: file });
   expect((await run("check")).stdout).toMatch(
-    /warning: .*won't delete .*DB_HOST.*, left over from Helm.*To take over from Helm, run `kubectl patch /s,
+    /warning: .*won't delete .*DB_HOST.*, left over from Helm.*To take over from Helm, get a preview and the patch from `kubectl ownership migrate --retire helm`/s,
   );
 });
 

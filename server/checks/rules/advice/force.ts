@@ -45,3 +45,11 @@ export function findForceDamage(findings: readonly Pick<Finding, "forceDamage">[
 export function adviseForce(advice: string, adviceWithoutForce = "Use the live value"): Advice {
   return { advice, adviceWithoutForce };
 }
+
+/**
+ * Force comes first, because only it ends a conflict with an edit by hand. With the live value, the edit's entry keeps the field, and the
+ * file's next change conflicts again.
+ */
+export function adviseOnManualEdit(forceOption: string, acceptance: string): string {
+  return `To undo that edit, apply once with ${forceOption}. To keep it, ${acceptance}`;
+}

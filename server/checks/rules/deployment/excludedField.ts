@@ -1,6 +1,8 @@
 import { hasPlaceholderAtOrBelow } from "../../../../shared/manifest/placeholders.ts";
 import { findExclusiveFieldPairs } from "../../../../shared/ownership/fields/excludedFields.ts";
 import { formatOwnerNames, formatShortFieldPath } from "../../../../shared/ownership/words.ts";
+import { planExclusionRetirement } from "../retirement/conflictAdvice.ts";
+import { adviseRetirement } from "../retirement/retirementText.ts";
 import type { Rule } from "../rule.ts";
 
 /**
@@ -11,8 +13,8 @@ import type { Rule } from "../rule.ts";
  * gets `valueFrom` after somebody had set its `value` with `kubectl edit`. Writing null does not help, since that removes only what earlier
  * applies of this file set.
  *
- * What to do: change both fields in the live object once with `kubectl patch` or `kubectl edit`, or have the other field removed where it
- * comes from.
+ * What to do: if a former deployer holds the other field, [retire it](../former-deployers.md) with the finding's command. Otherwise change
+ * both fields in the live object once with `kubectl patch` or `kubectl edit`, or have the other field removed where it comes from.
  */
 export const excludedField: Rule = {
   code: "excluded-field",
@@ -32,8 +34,15 @@ export const excludedField: Rule = {
         path,
         verdict: "fails",
         detail: `${sentField} can't be combined with ${liveField}, which stays in the cluster (${reason})`,
-        advice: "Change both fields in the cluster first, in one kubectl edit",
         managers: keepers,
+        advise() {
+          const retirement = planExclusionRetirement(snapshot, path);
+          return (
+            (retirement && adviseRetirement(snapshot, retirement)) ?? {
+              advice: "Change both fields in the cluster first, in one kubectl edit",
+            }
+          );
+        },
       });
     }
   },

@@ -16,6 +16,7 @@ import type { Snapshot } from "../../../../shared/ownership/snapshot.ts";
 import { describeItemsOrKeys, explainEquivalentValues, formatLiveAndFileValues } from "../../../../shared/ownership/text/changeText.ts";
 import { findInvalidFields } from "../../../../shared/ownership/validation/invalidFields.ts";
 import {
+  capitalize,
   formatList,
   formatOwnerNames,
   formatShortFieldPath,
@@ -24,7 +25,7 @@ import {
   pluralize,
 } from "../../../../shared/ownership/words.ts";
 import { adviseLeavingToController } from "../advice/controllers.ts";
-import { adviseForce, describeForceDamage, isInjectedValue } from "../advice/force.ts";
+import { adviseForce, adviseOnManualEdit, describeForceDamage, isInjectedValue } from "../advice/force.ts";
 import { adviseInstallOnly } from "../advice/installOnly.ts";
 import { advisePlatformOptOut } from "../advice/platforms.ts";
 import { isSecretData } from "../advice/secrets.ts";
@@ -42,6 +43,10 @@ import type { Rule, RuleFinding } from "../rule.ts";
  *
  * If the other manager is a former deployer of this object, [retire it](../former-deployers.md) with the finding's command. That ends all
  * conflicts with it, while force takes only the fields that change now.
+ *
+ * Writing the live value does not end the other manager's ownership, so your next change of the field conflicts again.
+ *
+ * "The autoscaler" is read from managedFields, and its entry outlives it. If you have deleted it, keep the field and force once.
  *
  * What to do: remove the field from the file, write the live value, or apply with force to get the file's value. If both you and
  * the other manager changed a list, merge them with the quick fix and force once. Force is not advised while it would overwrite an injected value.
@@ -200,8 +205,15 @@ function adviseAcceptOrForce(snapshot: Snapshot, conflict: FieldConflict): Advic
         : `the missing ${itemDiff.noun}s that you want to keep`;
     return adviseForce(`Add ${additions}, then ${forcedApply}`);
   }
-  const advice = live === undefined || isSecretData(snapshot, conflict.path) ? "Leave the field out" : "Use the live value";
-  return forceOption === undefined ? { advice } : adviseForce(`${advice}, or overwrite it with ${forceOption}`, advice);
+  const acceptance = live === undefined || isSecretData(snapshot, conflict.path) ? "leave the field out" : "use the live value";
+  const advice = capitalize(acceptance);
+  if (forceOption === undefined) return { advice };
+  return adviseForce(
+    isManualEdit(snapshot, conflict.managers)
+      ? adviseOnManualEdit(forceOption, acceptance)
+      : `${advice}, or overwrite it with ${forceOption}`,
+    advice,
+  );
 }
 
 /** Whether a known tool applied this same file, and the applier, whose unknown name may be that tool's new one, never has. */

@@ -12,7 +12,7 @@ import { getManagerDisplayName } from "../../../../shared/ownership/managers.ts"
 import { getManagerRole } from "../../../../shared/ownership/roles.ts";
 import type { RetirableUnit, Snapshot } from "../../../../shared/ownership/snapshot.ts";
 import { formatFieldPaths } from "../../../../shared/ownership/text/groupByAncestor.ts";
-import { buildPatchCommand } from "../../../../shared/ownership/text/kubectlCommands.ts";
+import { buildPatchCommand, composeCommandLine } from "../../../../shared/ownership/text/kubectlCommands.ts";
 import { capitalize, formatCount, formatList, formatObjectKey, pluralize, truncate } from "../../../../shared/ownership/words.ts";
 import type { Retirement, RetirementStep } from "./planRetirement.ts";
 
@@ -89,9 +89,19 @@ const getCommandBuilder = memoize((snapshot: Snapshot) =>
     const { step } = retirement;
     const command = step && buildPatchCommand(step.target, describePurpose(snapshot, retirement, step), step.operations);
     if (command === undefined || command.line.length > maxCommandLength) return undefined;
-    return { ...command, preview: describeRetirement(snapshot, retirement) };
+    return { ...command, preview: describeRetirement(snapshot, retirement), previewLine: composeRetireCommand(retirement.entries) };
   }),
 );
+
+/** The value of `--retire` that selects every former deployer. */
+export const allManagers = "all";
+
+/** The `migrate --retire` command for these entries, without its inputs. A name that is unsafe on a command line is left out. */
+export function composeRetireCommand(entries: readonly Pick<ManagedFieldsEntry, "manager">[]): string {
+  const [manager = allManagers, otherManager] = new Set(entries.map((entry) => entry.manager));
+  const isNameUsable = otherManager === undefined && /^[^-`][^`]*$/.test(manager);
+  return `kubectl ownership migrate --retire ${(isNameUsable ? composeCommandLine([manager]) : undefined) ?? allManagers}`;
+}
 
 function describePurpose(snapshot: Snapshot, retirement: Retirement, { method }: RetirementStep): string {
   const deployerNames = nameRetiredDeployers(snapshot, retirement);

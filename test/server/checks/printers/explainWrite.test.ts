@@ -189,10 +189,10 @@ test.each<[string, string, readonly string[]]>([
 ])("%s", (_, body, lines) => expect(said(configMap, "merge", body)).toEqual(lines));
 
 test("managers with the same display name are shown by their real names", () => {
-  const hpa = deployment.replace("kube-controller-manager", "my-autoscaler");
+  const hpa = deployment.replace("kube-controller-manager", "vpa-updater");
   const { snapshot, explanation } = explained(hpa, "merge scale", "spec: {replicas: 2}", "kube-controller-manager");
   expect(describeChangedFields(snapshot, explanation.fields)).toEqual([
-    'replicas: 5 becomes 2, set by "kube-controller-manager" (before: "my-autoscaler")',
+    'replicas: 5 becomes 2, set by "kube-controller-manager" (before: "vpa-updater")',
   ]);
 });
 

@@ -6,7 +6,10 @@ import { readFixture } from "../../../support/fixture.ts";
 
 function adviceFor(options: string, manifest: string, live: string): string {
   const { snapshots } = readFixture(`//- manifest ${options}\n${manifest}\n//- live\n${live}\n`);
-  return snapshots.flatMap(checkSnapshot).map(composeAdviceWithCommand).join("\n");
+  return snapshots
+    .flatMap(checkSnapshot)
+    .map((finding) => composeAdviceWithCommand(finding))
+    .join("\n");
 }
 
 test.each([

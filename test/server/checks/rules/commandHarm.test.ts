@@ -12,7 +12,7 @@ const root = path.join(import.meta.dirname, "../../../..");
 
 /** The files that compose a command line without attaching a `CommandEffect`, each with what models its commands instead. */
 const modelsByFile: Readonly<Record<string, string>> = {
-  "server/commit/explain/conflictAdvice.ts": "it names migrate, which only prints a preview",
+  "server/checks/rules/retirement/retirementText.ts": "it names migrate, which only prints a preview",
   "server/checks/fixes/force.ts": "afterCommand",
   "server/commit/migrate/commands.ts": "findMigrationHarm, in plan.ts",
   "server/commit/migrate/plan.ts": "it names the undo script",

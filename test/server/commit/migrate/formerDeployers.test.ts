@@ -39,6 +39,54 @@ test("a CronJob that was suspended by hand under Argo CD needs suspend: false", 
   expect(findings).toMatchObject([{ code: "edited-by-hand", advice: expect.stringContaining("write suspend: false") }]);
 });
 
+describe("a probe whose old handler a renamed manager holds", () => {
+  const probeKeys = ["livenessProbe", "readinessProbe", "startupProbe"];
+  const toProbes = (handler: object): object => Object.fromEntries(probeKeys.map((key) => [key, handler]));
+  const createDeployment = (handler: object, metadata: object = {}): object => ({
+    apiVersion: "apps/v1",
+    kind: "Deployment",
+    metadata: { name: "web", namespace: "shop", ...metadata },
+    spec: {
+      selector: { matchLabels: { app: "web" } },
+      template: { metadata: { labels: { app: "web" } }, spec: { containers: [{ name: "web", image: "web", ...toProbes(handler) }] } },
+    },
+  });
+  const probeFields = Object.fromEntries(probeKeys.map((key) => [`f:${key}`, { "f:tcpSocket": { "f:port": {} } }]));
+  const containers = { 'k:{"name":"web"}': { ".": {}, "f:name": {}, "f:image": {}, ...probeFields } };
+  const template = { "f:metadata": { "f:labels": { "f:app": {} } }, "f:spec": { "f:containers": containers } };
+  const fieldsV1 = { "f:spec": { "f:selector": {}, "f:template": template } };
+  const managedFields = [{ manager: "ekn", operation: "Apply", apiVersion: "apps/v1", fieldsType: "FieldsV1", fieldsV1 }];
+  const flags = "-f web.json --live live.yaml --server-side --field-manager successor";
+  const createFolder = (): string =>
+    folderWith({
+      "web.json": JSON.stringify(createDeployment({ httpGet: { path: "/", port: 80 } })),
+      "live.yaml": JSON.stringify(createDeployment({ tcpSocket: { port: 80 } }, { uid: "1", managedFields })),
+    }).root;
+
+  test("is cured by retiring that manager", async () => {
+    const cure = { code: "excluded-field", advice: expect.stringMatching(/^If "ekn" no longer deploys this.*deletes.*tcpSocket/) };
+    expect(await check(flags, createFolder())).toMatchObject([cure, cure, cure]);
+  });
+
+  test("is explained for the field manager that the flags name", async () => {
+    const stdin =
+      'The Deployment "web" is invalid: spec.template.spec.containers[0].livenessProbe.tcpSocket: Forbidden: may not specify more than 1 handler type';
+    expect((await cli(`explain ${flags}`, { cwd: createFolder(), stdin })).stdout).toContain("`kubectl ownership migrate --retire ekn`");
+  });
+});
+
+test("blame says how to remove a value that no manager owns", async () => {
+  const fieldsV1 = { "f:data": { "f:a": {} } };
+  const managedFields = [{ manager: "ci", operation: "Apply", apiVersion: "v1", fieldsType: "FieldsV1", fieldsV1 }];
+  const blame = async (data: object): Promise<string> => {
+    const live = { apiVersion: "v1", kind: "ConfigMap", metadata: { name: "flags", namespace: "shop", managedFields }, data };
+    const { root: cwd } = folderWith({ "live.json": JSON.stringify(live) });
+    return (await cli("blame configmap/flags -n shop --live live.json", { cwd })).stdout;
+  };
+  expect(await blame({ a: "x", old: "x" })).toMatch(/kubectl edit.*old: x +# not recorded/s);
+  expect(await blame({ a: "x" })).not.toContain("not recorded");
+});
+
 describe("migrate --retire", () => {
   const manifest = "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: flags, namespace: shop}\ndata: {a: x, b: x}\n";
   const toEntry = (manager: string, ...keys: readonly string[]): object => ({
@@ -58,6 +106,16 @@ describe("migrate --retire", () => {
     const { code, stdout } = await run("migrate --retire all");
     expect(stdout).toMatch(/pass from "jenkins" to "ci".*\n {2}The next apply then deletes data\.old .*"path":"\/metadata\/uid"/s);
     expect([code, existsSync(path.join(root, "undo-retirement.sh"))]).toEqual([1, true]);
+  });
+
+  test("check names this command in place of the patch, which --full-commands and JSON have", async () => {
+    const { run } = open(entries);
+    const { stdout } = await run("check");
+    expect(stdout).toContain("`kubectl ownership migrate --retire jenkins` with the same inputs");
+    expect(stdout).not.toContain("kubectl patch");
+    const { findings }: JsonReport = JSON.parse((await run("check -o json")).stdout);
+    expect(findings).toMatchObject([{ command: expect.stringMatching(/^kubectl patch/) }]);
+    expect((await run("check --full-commands")).stdout).toContain(findings[0]?.command);
   });
 
   test("another name has nothing to retire", async () =>

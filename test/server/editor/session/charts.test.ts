@@ -110,7 +110,7 @@ test("findings, hovers and fixes are located at the value or the template line",
     { message: "the template uses it here", range: rangeOf(template, "replicas"), uri: web },
   ]);
   expect(await told(it, web, template)).toEqual([
-    "minReadySeconds: Apply of store will fail: minReadySeconds was changed in the cluster with kubectl edit (live 9, file 5). Use the live value, or overwrite it with --server-side=true --force-conflicts",
+    "minReadySeconds: Apply of store will fail: minReadySeconds was changed in the cluster with kubectl edit (live 9, file 5). To undo that edit, apply once with --server-side=true --force-conflicts. To keep it, use the live value",
     "replicas: Apply of store will fail: the autoscaler sets replicas (live 5, file 3). Remove the field from the template to keep 5",
   ]);
   expect(await told(it, "shop/values.yaml", values)).toEqual([]);
@@ -177,7 +177,7 @@ test("an Argo CD Application defines the release, and live objects select betwee
   const it = startSession(files, { settings });
   it.open(web, template);
   expect(await told(it, web, template)).toEqual([
-    "minReadySeconds: Apply of store will fail: minReadySeconds was changed in the cluster with kubectl edit (live 9, file 5). Use the live value, or overwrite it with --server-side=true --force-conflicts",
+    "minReadySeconds: Apply of store will fail: minReadySeconds was changed in the cluster with kubectl edit (live 9, file 5). To undo that edit, apply once with --server-side=true --force-conflicts. To keep it, use the live value",
     "replicas: Apply of store will fail: the autoscaler sets replicas (live 5, file 4). Remove the field from the template to keep 5",
   ]);
   const text = files["apps/store.yaml"];
@@ -213,7 +213,7 @@ test("a Flux HelmRelease defines the release, with inline values or a ConfigMap"
     "replicas: Apply of store will fail: the autoscaler sets replicas (live 5, file 3). Remove the field from the template to keep 5",
   ]);
   expect(await told(it, web, template)).toEqual([
-    "minReadySeconds: Apply of store will fail: minReadySeconds was changed in the cluster with kubectl edit (live 9, file 5). Use the live value, or overwrite it with --server-side=true --force-conflicts",
+    "minReadySeconds: Apply of store will fail: minReadySeconds was changed in the cluster with kubectl edit (live 9, file 5). To undo that edit, apply once with --server-side=true --force-conflicts. To keep it, use the live value",
     "replicas: Apply of store will fail: the autoscaler sets replicas (live 5, file 3). Remove the field from the template to keep 5",
   ]);
   it.open("apps/common.yaml", common);

@@ -72,7 +72,7 @@ test("a finding is located at the value's source, in the base or the overlay", a
     "replicas: Apply of overlays/prod will fail: the autoscaler sets replicas (live 5, file 3). Remove the line to keep 5",
   ]);
   expect(await told(it, prod, overlay("1.5.0", "shop"))).toEqual([
-    'newTag: Apply of overlays/prod will fail: containers[web].image was changed in the cluster with kubectl set (live "shop/web:1.4.1", file "shop/web:1.5.0"). Use the live value, or overwrite it with --force-conflicts',
+    'newTag: Apply of overlays/prod will fail: containers[web].image was changed in the cluster with kubectl set (live "shop/web:1.4.1", file "shop/web:1.5.0"). To undo that edit, apply once with --force-conflicts. To keep it, use the live value',
   ]);
   expect(await listSkipped(it.session, base)).toEqual([]);
   expect(await it.session.getStatus(base)).toMatchObject({ text: expect.stringContaining("2 apply conflicts") });
