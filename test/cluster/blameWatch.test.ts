@@ -46,6 +46,18 @@ function createWriter(name: string) {
   };
 }
 
+test("a manager that only lost the field is no party to a later fight", async () => {
+  const { apply, patch } = createWriter("inherited");
+  await apply("founder", { level: "info" });
+  const { child, closed, until, listLines } = startBlame("configmap/inherited --context watcher");
+  await until("stderr", "Watching ConfigMap default/inherited");
+  for (const manager of ["one", "two", "one"]) await patch(manager, { level: manager });
+  await until("stdout", "times so far");
+  child.kill("SIGINT");
+  await closed;
+  expect(listLines().at(-1)).toContain('fight: "two" (Update) and "one" (Update) keep overwriting');
+});
+
 test("names who takes a field from whom, and says unknown where the entries cannot tell", async () => {
   const { apply, patch, remove } = createWriter("watched");
   await apply("ci", { level: "info" });

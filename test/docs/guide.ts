@@ -60,9 +60,9 @@ export async function playGuide(guide: string, folder: string, run: (step: Step)
   return page;
 }
 
-/** Leaves out what would bury the message: the body of a JSON patch, and the general advice after kubectl's conflicts. */
+/** Leaves out what would bury the message: the general advice after kubectl's conflicts. */
 function shortenOutput(output: string): string {
-  return output.replace(/-p '\[\{.*?\}\]'/g, "-p '[…]'").replace(/^Please review the fields above.*?#conflicts$/ms, "…");
+  return output.replace(/^Please review the fields above.*?#conflicts$/ms, "…");
 }
 
 function applyEdit(folder: string, diff: string): void {

@@ -67,21 +67,26 @@ export function createFightTracker(): FightTracker {
     const earlierHistory = history;
     history = updateOwnershipHistory(history, before, after);
     const changedPaths = new Set(changes.map(({ path }) => printPath(path)));
-    const retakenFields = history.filter(
-      (change) => !earlierHistory.includes(change) && changedPaths.has(printPath(change.path)) && wasTakenBack(change, earlierHistory),
-    );
+    const movedFields = history.filter((change) => !earlierHistory.includes(change) && changedPaths.has(printPath(change.path)));
     return [
-      ...retakenFields.map((change): Fight => ({ type: "fight", ...change })),
+      ...movedFields.flatMap((change) => findRetaking(change, earlierHistory) ?? []),
       ...changes.flatMap((change) => trackAlternation(change) ?? []),
     ].filter(isDue);
   };
 }
 
-/** Whether the new owner has had the field before. A field that passes from one manager to the next is not fought over. */
-function wasTakenBack(change: OwnershipChange, earlierHistory: readonly OwnershipChange[]): boolean {
-  const owner = change.between.map(serializeManagerIdentity).at(-1);
-  const earlierOwners = earlierHistory.find(({ path }) => printPath(path) === printPath(change.path))?.between ?? [];
-  return isContested(change) && earlierOwners.some((earlierOwner) => serializeManagerIdentity(earlierOwner) === owner);
+/**
+ * A field that passes from one manager to the next is fought over only once its new owner has had it before. Those who lost it before that
+ * owner's last turn are no party to the fight.
+ */
+function findRetaking(change: OwnershipChange, earlierHistory: readonly OwnershipChange[]): Fight | undefined {
+  const owner = change.between.map(serializeManagerIdentity).at(-1) ?? "";
+  const earlierChange = earlierHistory.find(({ path }) => printPath(path) === printPath(change.path));
+  const earlierOwners = (earlierChange?.between ?? []).map(serializeManagerIdentity);
+  if (!isContested(change) || !earlierOwners.includes(owner)) return undefined;
+  const bystanders = earlierOwners.slice(0, earlierOwners.indexOf(owner));
+  const between = change.between.filter((manager) => !bystanders.includes(serializeManagerIdentity(manager)));
+  return { type: "fight", ...change, between };
 }
 
 function digest(value: Value | undefined): string {
