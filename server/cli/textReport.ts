@@ -9,9 +9,7 @@ import {
   describeCommandOrPreview,
   type Severity,
 } from "../../shared/ownership/finding.ts";
-import { getTypicalKind } from "../../shared/ownership/managers.ts";
 import { findMostCommonString, formatCount, formatObjectKey } from "../../shared/ownership/words.ts";
-import { applyConflict } from "../checks/rules/ownership/applyConflict.ts";
 import { namespaceMissing } from "../checks/rules/validity/namespaces.ts";
 import { unknownKind } from "../checks/rules/validity/unknownKind.ts";
 import type { SourceLocation } from "../repository/deployers/applyUnit.ts";
@@ -117,17 +115,6 @@ function createCommandDescriber(printsFullCommands: boolean): (command: AdvisedC
   };
 }
 
-/** No autoscaler is looked up, and its entry outlives it. The editor's hover shows that entry, so the terminal names it too. */
-function describeAutoscalerEvidence({ managers, code }: PlanFinding): readonly string[] {
-  const entry =
-    code === applyConflict.code
-      ? managers.find((owner) => owner.subresource === "scale" && getTypicalKind(owner) === "autoscaler")
-      : undefined;
-  return entry === undefined
-    ? []
-    : [`managedFields shows that "${entry.manager}" has scaled it. Whether an autoscaler still exists was not checked`];
-}
-
 function formatFindingGroup(
   run: PlanRun,
   [{ plan, finding }, ...repeats]: FindingGroup,
@@ -154,7 +141,6 @@ function formatFindingGroup(
       squiggle: (text) => styles.severity(severity, text),
     }),
     ...[advice, commandHelp].flatMap((help) => (help === undefined ? [] : `  ${styles.strong("help:")} ${sanitizeLine(help)}`)),
-    ...describeAutoscalerEvidence(finding).map((note) => `  ${styles.strong("note:")} ${sanitizeLine(note)}`),
     ...finding.related.map((note) => `${formatLocation(run, plan, note)}: note: ${sanitizeLine(note.message)}`),
     ...repeats.slice(0, listedCount).map(formatRepeat),
     ...(repeats.length > listedCount ? [`  and for ${repeats.length - listedCount} more; -o json lists all`] : []),

@@ -5,7 +5,6 @@ import {
   isHelmManager,
   managedByLabel,
   readHookEvents,
-  readReleaseAnnotations,
   releaseNameAnnotation,
   releaseNamespaceAnnotation,
 } from "../manifest/helmMetadata.ts";
@@ -36,39 +35,17 @@ export function listHelmReleaseMetadata({ policy, live }: Snapshot): readonly He
  * passes or does not run, and if only the unread last release can tell.
  */
 export function findHelmOwnershipMismatches(snapshot: Snapshot): readonly HelmReleaseMetadataEntry[] {
-  const mismatches = findLikelyOwnershipMismatches(snapshot);
-  return mismatches.length > 0 && isKnownToBeNewToRelease(snapshot) ? mismatches : [];
-}
-
-/** Like `findHelmOwnershipMismatches`, but also where the unread last release may have the object, and nothing suggests that it does. */
-export function findLikelyOwnershipMismatches(snapshot: Snapshot): readonly HelmReleaseMetadataEntry[] {
   const mismatches = listMismatchesIfNewToRelease(snapshot);
   return mismatches.length > 0 && mayHaveLostMetadata(snapshot, mismatches) ? [] : mismatches;
 }
 
 export const unknownMembershipCaveat =
-  "it lacks this release's annotations, which fails the upgrade unless it is in the last release, which was not read";
+  "it lacks Helm's annotations, which fails the upgrade unless it is in the last release, which was not read";
 
 /** Whether Helm's ownership check fails unless the object is in the last release, which was not read. */
 export function isReleaseMembershipInDoubt(snapshot: Snapshot): boolean {
-  return listMismatchesIfNewToRelease(snapshot).length > 0 && findHelmOwnershipMismatches(snapshot).length === 0;
-}
-
-/** Whether an object without this release's annotations is proven not to be in the last release. */
-function isKnownToBeNewToRelease({ live, object, isInLastRelease, releaseHistory, releaseDeployedAt }: Snapshot): boolean {
-  if (isInLastRelease !== undefined || releaseHistory === "none") return true;
-  if (!("live" in live)) return false;
-  const { object: liveObject, managedFields } = live.live;
-  const entries = managedFields.filter(({ subresource }) => subresource === "");
-  // Helm writes hooks and `crds/` outside the release, and without its annotations.
-  const isOutsideRelease = readHookEvents(liveObject) !== undefined || object.kind === "CustomResourceDefinition";
-  if (isOutsideRelease && readReleaseAnnotations(liveObject) === undefined && entries.some(({ manager }) => isHelmManager(manager)))
-    return true;
-  // The deployed revision annotated all of its objects, so one that nobody has written since is none of them.
-  const deployedAt = Date.parse(releaseDeployedAt ?? "");
-  // A restore brings back old entries, so the creation counts as a write.
-  const writeTimes = [stringAt(liveObject, "metadata", "creationTimestamp"), ...entries.map(({ time }) => time)];
-  return entries.length > 0 && writeTimes.every((time) => Date.parse(time ?? "") < deployedAt);
+  const mismatches = listMismatchesIfNewToRelease(snapshot);
+  return mismatches.length > 0 && mayHaveLostMetadata(snapshot, mismatches);
 }
 
 function listMismatchesIfNewToRelease(snapshot: Snapshot): readonly HelmReleaseMetadataEntry[] {

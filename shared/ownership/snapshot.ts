@@ -51,8 +51,6 @@ export interface Snapshot {
    * failed.
    */
   readonly releaseHistory?: "none" | "flawless" | "other" | undefined;
-  /** When the release's deployed revision began, as an RFC 3339 timestamp. */
-  readonly releaseDeployedAt?: string | undefined;
   /** For a custom resource with managedFields entries at other versions: its CRD in the cluster, if that was read. */
   readonly liveCrd?: Value | undefined;
   /** The units of other tools that have deployed the object. */

@@ -79,14 +79,14 @@ describe.each(["helm3", "helm4"] as const)("%s", (helm) => {
     const release = await installRelease(helm, "adopts", configMap("base") + template, "first: false\nsecond: false\n");
     for (const name of ["first", "second"]) await release.kubectl("create", "configmap", name, "--from-literal=a=x");
     release.writeValues("first: true\n");
-    const [unowned] = await release.upgrade({ fails: true, needsRelease: true });
+    const [unowned] = await release.upgrade({ fails: true });
     const advice = unowned?.findings.find(({ code }) => code === "release-ownership")?.advice ?? "";
     await release.paste(advice.split("`")[1] ?? "false");
 
     const other = ["meta.helm.sh/release-name=other", `meta.helm.sh/release-namespace=${release.namespace}`];
     await release.kubectl("annotate", "--field-manager=other", "configmap/second", ...other);
     release.writeValues("first: true\nsecond: true\n");
-    const [foreign] = await release.upgrade({ fails: true, needsRelease: true });
+    const [foreign] = await release.upgrade({ fails: true });
     expect(foreign?.findings.find(({ code }) => code === "release-ownership")?.message).toContain("release other");
     // Server-side, the release annotation is a field like any other.
     if (helm === "helm4") await release.upgrade({ flags: ["--take-ownership"], fails: true });

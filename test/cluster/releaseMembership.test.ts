@@ -113,19 +113,6 @@ describe.concurrent.each(["helm3", "helm4"] as const)("%s", (helm) => {
     await project.helm("upgrade shop chart");
   });
 
-  test("an object that was recreated by hand is no error, since the last release may have it", async () => {
-    const project = await install(helm, configMap("settings"));
-    await project.kubectl("delete configmap settings");
-    await project.kubectl("create configmap settings --from-literal=a=b");
-    expect(await project.check(check)).toMatchObject({
-      code: 0,
-      findings: [expect.stringContaining("warning release-ownership")],
-      actions: { "ConfigMap settings": "notChecked" },
-    });
-    expect(await project.check(`${check} --read-release --strict`)).toMatchObject({ code: 0, findings: [] });
-    await project.helm("upgrade shop chart");
-  });
-
   test("a supplied manifest shows the deletion of an object that lost the release's metadata", async () => {
     const project = await install(helm, configMap("other") + configMap("settings"));
     await project.kubectl("annotate configmap settings meta.helm.sh/release-name- meta.helm.sh/release-namespace-");

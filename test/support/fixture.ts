@@ -1,7 +1,7 @@
 /**
  * Fixture texts in sections:
  *
- *     //- manifest manager=ci            also: with=client-side, force=on, manager=auto (inferred), namespace=other (by -n), levels=CODE:hint, release=NAME, history=none (it is not installed)
+ *     //- manifest manager=ci            also: with=client-side, force=on, manager=auto (inferred), namespace=other (by -n), levels=CODE:hint, release=NAME
  *     kind: Deployment
  *     spec:
  *       replicas: 3
@@ -109,7 +109,6 @@ export function readFixture(source: string): Fixture {
       ...snapshot(document, object, live, as, kind, config),
       ...namespaceOf(sections),
       levels,
-      ...(manifest.options.get("history") === "none" && { releaseHistory: "none" as const }),
       reinstall: findReinstall(
         { answer: (_, key) => (key.kind === object.kind ? live : { state: "pending" }) },
         { kubeconfig: undefined, context: undefined, namespace: undefined },

@@ -3,7 +3,7 @@
 import type { Snapshot } from "../../../shared/ownership/snapshot.ts";
 import type { ReleaseRevision } from "../../io/cluster/ports.ts";
 
-export type ReleaseHistory = Pick<Snapshot, "failedRevision" | "releaseHistory" | "releaseDeployedAt">;
+export type ReleaseHistory = Pick<Snapshot, "failedRevision" | "releaseHistory">;
 
 /** `revisions` are in ascending order, or undefined if they were not listed. */
 export function summarizeRevisions(revisions: readonly ReleaseRevision[] | undefined): ReleaseHistory {
@@ -16,7 +16,6 @@ export function summarizeRevisions(revisions: readonly ReleaseRevision[] | undef
   );
   return {
     releaseHistory: isFlawless ? "flawless" : "other",
-    ...(deployed?.startedAt !== undefined && { releaseDeployedAt: deployed.startedAt }),
     ...(latest.status === "failed" && deployed && { failedRevision: { number: latest.number, deployedNumber: deployed.number } }),
   };
 }

@@ -107,8 +107,8 @@ test("a chart applied by kubectl is treated as a release only if one is named", 
     said: expect.stringMatching(/no Helm release owns.*1 unchanged; no findings/s),
   });
   expect(await check("--live live.yaml --release shop", "--helm shop", files)).toEqual({
-    code: 0,
-    said: expect.stringMatching(/warning: .*unless the last release.*\[release-ownership\]/),
+    code: 1,
+    said: expect.stringContaining("[release-ownership]"),
   });
 });
 

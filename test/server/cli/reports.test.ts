@@ -117,7 +117,6 @@ describe("textReport", () => {
 > 2 | spec: {replicas: 2}
     |        ^^^^^^^^
   3 | apiVersion: apps/v1
-  note: managedFields shows that "kube-controller-manager" has scaled it. Whether an autoscaler still exists was not checked
 a.yaml:2:1: note: the anchor
 
 Apply will fail: 1 error
@@ -129,7 +128,7 @@ Apply will fail: 1 error
     const refused = { ...report(decided, live), range: { start: 7, end: 28 }, serverMessage: "Apply failed:\n- .a\n- .b\u001b" };
     const accepted = { ...fine, range: { start: 0, end: 6 } };
     const lines = printTextReport(checked({ findings: [conflict], objects: [accepted, refused] }), false).split("\n");
-    expect(lines.slice(8)).toEqual([
+    expect(lines.slice(7)).toEqual([
       "",
       "Deployment shop/web: kubectl will answer:",
       "  Apply failed:",

@@ -212,24 +212,6 @@ test.each([
   expect(messages).toEqual(Array(count).fill(expect.stringContaining("also applied by release other: each upgrade takes it back")));
 });
 
-test.each([
-  ["before", "2026-01-01T00:00:00Z", "error"],
-  ["after", "2026-03-01T00:00:00Z", "warning"],
-])("an object without the release's annotations that was written %s its last upgrade", async (_, time, severity) => {
-  const [member, other] = createMembers("shop");
-  const metadata = {
-    name: "api",
-    namespace: "shop",
-    creationTimestamp: time,
-    managedFields: [createEntry("kubectl-create", ["level"], time)],
-  };
-  const { cluster } = createCluster([member, { ...other, metadata }]);
-  const listReleaseRevisions = async () => [{ number: 1, status: "deployed", startedAt: "2026-02-01T00:00:00Z" }];
-  const world = { cwd: folderWith(chart).root, client: { ...cluster, listReleaseRevisions }, variables: { PATH: pathWithHelm() } };
-  const { findings }: JsonReport = JSON.parse((await cli(`${checkChart} -o json`, world)).stdout);
-  expect(findings).toMatchObject([{ code: "release-ownership", severity }]);
-});
-
 test.each<[string, Json, number]>([
   ["active", {}, 1],
   ["suspended", { suspend: true }, 0],

@@ -2,11 +2,7 @@ import { fieldPath } from "../../../../shared/fieldpath/pathElement.ts";
 import { stringAt, type Value } from "../../../../shared/fieldpath/value.ts";
 import { hookAnnotation, readHookEvents, readReleaseAnnotations } from "../../../../shared/manifest/helmMetadata.ts";
 import { withValueAtKeyPath } from "../../../../shared/manifest/setValue.ts";
-import {
-  findHelmOwnershipMismatches,
-  findLikelyOwnershipMismatches,
-  type HelmReleaseMetadataEntry,
-} from "../../../../shared/ownership/releaseOwnership.ts";
+import { findHelmOwnershipMismatches, type HelmReleaseMetadataEntry } from "../../../../shared/ownership/releaseOwnership.ts";
 import {
   composeKubectlCommand,
   formatResourceArgument,
@@ -21,11 +17,7 @@ import type { Rule } from "../rule.ts";
  * `meta.helm.sh/release-name` and `meta.helm.sh/release-namespace`. Flux skips this check unless `disableTakeOwnership` is set.
  *
  * Helm checks only objects that are new to the release. An object that has lost this metadata, for example to an operator that replaced
- * it, is upgraded as usual. So is one that was recreated by hand, or that another release has adopted since.
- *
- * The finding is therefore an error only if the object is known to be new to the release: the last release was read, there is none, or
- * nobody has written the object since it was deployed. Otherwise the object counts as not checked, with a warning unless it looks like a
- * member that lost its metadata. `--read-release` settles it.
+ * it, is upgraded as usual. If that seems to have happened and the last release was not read, the object counts as not checked.
  *
  * A hook never gets the metadata, so this error also follows when a chart turns a hook into an ordinary object.
  *
@@ -40,14 +32,13 @@ export const releaseOwnership: Rule = {
   severity: "error",
   check(snapshot, _prediction, report) {
     const { live, policy, object } = snapshot;
-    const errors = findLikelyOwnershipMismatches(snapshot);
+    const errors = findHelmOwnershipMismatches(snapshot);
     if (errors.length === 0 || !("live" in live)) return;
     const otherRelease = errors.some(({ section }) => section === "annotations") ? readReleaseAnnotations(live.live.object) : undefined;
-    const isCertain = findHelmOwnershipMismatches(snapshot).length > 0;
     const wasHook = readHookEvents(live.live.object) !== undefined && readHookEvents(object.value) === undefined;
     const ownershipText =
       otherRelease === undefined
-        ? `${wasHook ? "was created as a hook, and so" : "exists and"} is not ${isCertain ? "" : "marked as "}part of release ${policy?.release?.name}`
+        ? `${wasHook ? "was created as a hook, and so" : "exists and"} is not part of release ${policy?.release?.name}`
         : `belongs to release ${otherRelease.name} in namespace ${otherRelease.namespace}`;
     // A client-side upgrade would leave the hook annotation on the adopted object.
     const edits: readonly MetadataEdit[] = [
@@ -56,23 +47,18 @@ export const releaseOwnership: Rule = {
     ];
     const line = buildReleaseAdoptionCommand({ ...live, namespace: stringAt(live.live.object, "metadata", "namespace") }, edits);
     const adoptionAdvice = `${policy?.advice?.takeOwnership}, or adopt it by setting Helm's label and annotations`;
-    const detail = `${object.kind} ${object.name} ${ownershipText} (invalid ownership metadata)`;
+    const finding = {
+      path: fieldPath("kind"),
+      verdict: "fails",
+      detail: `${object.kind} ${object.name} ${ownershipText} (invalid ownership metadata)`,
+    } as const;
     const patch = edits.reduce<Value>(
       (root, { section, key, value }) => withValueAtKeyPath(root, ["metadata", section, key], value),
       new Map(),
     );
     const command = toAdvisedCommand(live.source, "adopt it into this release", line, { kind: "mergePatch", patch });
     const moveAdvice = `Rename it. To move it here instead, first upgrade release ${otherRelease?.name} with "helm.sh/resource-policy: keep" on the object, then without the object, or that release will delete it`;
-    const advice = otherRelease === undefined ? adoptionAdvice : `${moveAdvice}. ${adoptionAdvice}`;
-    const finding = { path: fieldPath("kind"), command };
-    if (isCertain) return report({ ...finding, verdict: "fails", detail, advice });
-    report({
-      ...finding,
-      severity: "warning",
-      verdict: "failsIf",
-      detail: `unless the last release, which was not read, has this object: ${detail}`,
-      advice: `Check with --read-release, which tells whether you need the following. ${advice}`,
-    });
+    report({ ...finding, command, advice: otherRelease === undefined ? adoptionAdvice : `${moveAdvice}. ${adoptionAdvice}` });
   },
 };
 

@@ -1,5 +1,5 @@
 import { fieldPath } from "../../../../shared/fieldpath/pathElement.ts";
-import { findLikelyOwnershipMismatches } from "../../../../shared/ownership/releaseOwnership.ts";
+import { findHelmOwnershipMismatches } from "../../../../shared/ownership/releaseOwnership.ts";
 import { type CompetingUnit, getUpToDateLiveObject, type Snapshot } from "../../../../shared/ownership/snapshot.ts";
 import type { Rule, RuleFinding } from "../rule.ts";
 
@@ -31,7 +31,7 @@ export const sharedObject: Rule = {
         advice: "Make the change in the HelmRelease, or suspend it first. Don't delete it while it is active: that uninstalls the release",
       });
     const sharedWith = snapshot.sharedWith ?? findListingRelease(snapshot);
-    if (sharedWith === undefined || findLikelyOwnershipMismatches(snapshot).length > 0) return;
+    if (sharedWith === undefined || findHelmOwnershipMismatches(snapshot).length > 0) return;
     const { name, keepAnnotation, release } = sharedWith;
     if (release === "same")
       return report({
