@@ -71,6 +71,8 @@ export interface PlanRun {
   getFileName(file: string): string;
   readonly repositoryRoots?: readonly string[];
   readonly fileCount: number;
+  /** Set if only the units that a change affects were planned, so that most of the files are no part of the result. */
+  readonly hasOnlyAffectedUnits?: boolean;
   /** False where some input could not be read. */
   readonly isComplete: boolean;
 }

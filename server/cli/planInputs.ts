@@ -225,6 +225,7 @@ async function planWithSavedLiveFiles(
     getFileName,
     repositoryRoots,
     fileCount,
+    hasOnlyAffectedUnits: options.changedSince !== undefined,
     isComplete: inputProblems.length + savedFileErrors.length === 0,
     ...(base && { preexisting: [...plansOfOldFindings, ...unaffectedPlans.filter(hasProblems)], changedFiles }),
     ...caveat,

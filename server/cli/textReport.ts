@@ -191,7 +191,8 @@ function formatSummary(run: PlanRun, styles: TextStyles): string {
       joinNonEmpty("; ", findingsText, outcome),
     );
   const noFindingsText = isConclusive && run.isComplete && selectUncountedFiles(run.changedFiles).length === 0 ? "no findings" : "";
-  return `${formatCount(objectCount, "object")} in ${formatCount(files, "file")}: ${joinNonEmpty("; ", outcome, findingsText || noFindingsText) || "nothing was checked"}`;
+  const extent = run.hasOnlyAffectedUnits ? formatCount(run.plans.length, "affected apply unit") : formatCount(files, "file");
+  return `${formatCount(objectCount, "object")} in ${extent}: ${joinNonEmpty("; ", outcome, findingsText || noFindingsText) || "nothing was checked"}`;
 }
 
 /** Says what fails: "Apply will fail for 1 of 3 apply units and 2 of 14 objects". `formatObjects` words the number of failing objects. */

@@ -49,7 +49,7 @@ const namesByFolder: Readonly<Record<string, string>> = {
   "unit/liveState": "chartTargets dumps environment liveAnswers releases",
   "unit/openFiles": "documentCache openFile targets unfinished",
   "unit/plan": `dataLoss fate foldProblems fragment linkedObjects listedFindings openChanges otherCluster planBuild planFile preexisting
-    redactValues runUnit scope sharedCreations skipping sourceTexts summary toPlan unitLinks verdicts viewIds`,
+    redactSource redactValues runUnit scope sharedCreations skipping sourceTexts summary toPlan unitLinks verdicts viewIds`,
   "unit/queries": `context exportFix fixes leaveFields liveDocuments liveObjectText plans shownFindings unowned verifications writes
     writtenLinks`,
   "unit/session": "podPolicyReads session",

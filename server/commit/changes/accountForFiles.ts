@@ -16,12 +16,15 @@ import { type ApplyUnit, getRepositoryRelativeName, type NotCheckedReason } from
 import { willUnitFail } from "../../unit/plan/summary.ts";
 import type { ChangedFile } from "../../unit/types/changedFiles.ts";
 import type { FileAccountRequest, Plan, PlanAction, PlannedObject } from "../../unit/types/plan.ts";
+import { flatMapUnits } from "../planner/concurrency.ts";
 import type { UnitTree } from "../selection/unitTree.ts";
 import type { UnitChanges } from "./affectedUnits.ts";
 import { hasWrittenObjects } from "./buildRecords.ts";
 import type { Sides } from "./changedInputs.ts";
 import { createFileReaderFinder, type FileReaders } from "./fileReaders.ts";
 import { listDifferences, readWrittenObjects } from "./objectVersions.ts";
+import { findPossibleCascade } from "./removedDeployers.ts";
+import { findUncheckedParts, type UncheckedParts } from "./uncheckedParts.ts";
 
 type Verdict = Pick<ChangedFile, "status" | "cause" | "reason" | "isCountedInPlan">;
 type ObjectChanges = Pick<ChangedFile, "gains" | "loses" | "edits">;
@@ -49,13 +52,15 @@ export async function accountForFiles(sides: Sides, changes: UnitChanges, reques
   );
   const findReaders = createFileReaderFinder(sides, changes, plans);
 
-  function judgeByUnit(unit: ApplyUnit, file: string, listObjectChanges: () => ObjectChanges): Verdict {
+  const findParts = memoize(async (plan: Plan) => findUncheckedParts(sides, plan, await changes.records.findVersions(plan.unit)));
+
+  async function judgeByUnit(unit: ApplyUnit, file: string, listObjectChanges: () => ObjectChanges): Promise<Verdict> {
     if (head.selections.get(unit.id)?.isUnused) return unread;
     const { id, source } = unit;
     if (!changes.affectedIds.has(id))
       return source.kind === "unavailable" ? { status: "notChecked", cause: source.cause, reason: source.reason } : { status: "noEffect" };
     const plan = plansById.get(id);
-    if (plan !== undefined) return judgeByPlan(sides, plan, file, listObjectChanges);
+    if (plan !== undefined) return judgeByPlan(sides, plan, file, listObjectChanges, findParts);
     // Another shard has the plan.
     return request.isShard
       ? { status: "shown" }
@@ -63,9 +68,13 @@ export async function accountForFiles(sides: Sides, changes: UnitChanges, reques
   }
 
   /** Undefined if no unit has to do with the file. */
-  function judgeByUnits(file: string, { readers, removedUnit }: FileReaders, listObjectChanges: () => ObjectChanges): Verdict | undefined {
-    const verdicts = readers.map((unit) => judgeByUnit(unit, file, listObjectChanges));
-    const [verdict] = verdicts.sort((a, b) => statusOrder.indexOf(a.status) - statusOrder.indexOf(b.status));
+  async function judgeByUnits(
+    file: string,
+    { readers, removedUnit }: FileReaders,
+    listObjectChanges: () => ObjectChanges,
+  ): Promise<Verdict | undefined> {
+    const verdicts = await flatMapUnits(readers, async (unit) => [await judgeByUnit(unit, file, listObjectChanges)]);
+    const [verdict] = verdicts.toSorted((a, b) => statusOrder.indexOf(a.status) - statusOrder.indexOf(b.status));
     if (removedUnit?.isShown) return verdict?.status === "notChecked" ? verdict : { status: "shown" };
     // What the other units of a declaring file show says nothing about the one that it loses.
     if (removedUnit !== undefined && (verdict === undefined || removedUnit.isDeclaredHere)) return describeRemovedUnit(removedUnit.unit);
@@ -78,7 +87,7 @@ export async function accountForFiles(sides: Sides, changes: UnitChanges, reques
     if (changes.documentation.has(file) && changes.records.listReaders(file).length === 0) return undefined;
     const name = getRepositoryRelativeName(file, [revision.root]);
     const fileReaders = findReaders(file);
-    const { readers, removedUnit, absentUnit } = fileReaders;
+    const { readers, removedUnit, undeclaredUnits, absentUnit } = fileReaders;
     const hasInputName = hasDeploymentInputName(name) && !["savedLive", "rules"].includes(head.files.getRole(file).kind);
     const mayBeInput = hasInputName && isInScope(file);
     if (readers.length === 0 && removedUnit === undefined && !mayBeInput) return undefined;
@@ -89,7 +98,7 @@ export async function accountForFiles(sides: Sides, changes: UnitChanges, reques
       if (!mayBeInput || ![before, after].some((side) => side && couldBeDeploymentInput(name, side.text))) return undefined;
       return absentUnit === undefined ? unread : describeAbsentUnit(absentUnit);
     }
-    const verdict = judgeByUnits(file, fileReaders, listObjectChanges) ?? judgeWithoutUnit();
+    const verdict = (await judgeByUnits(file, fileReaders, listObjectChanges)) ?? judgeWithoutUnit();
     if (verdict === undefined) return undefined;
 
     const change = before === undefined ? "added" : after === undefined ? "deleted" : "changed";
@@ -99,7 +108,8 @@ export async function accountForFiles(sides: Sides, changes: UnitChanges, reques
     const isExcluded = deploymentInput === false || (readers.length === 0 && !hasInputName && !removedUnit?.isDeclaredHere);
     if (isExcluded && !verdict.isCountedInPlan) return undefined;
     const isAccepted = [...accepted, ...outOfScope].some((cause) => cause === verdict.cause);
-    return { entry: { ...entry, ...listObjectChanges(), ...(isAccepted && { status: "outOfScope" }) }, text };
+    const cascade = await findPossibleCascade(base, undeclaredUnits);
+    return { entry: { ...entry, ...listObjectChanges(), ...(cascade && { cascade }), ...(isAccepted && { status: "outOfScope" }) }, text };
   }
 
   const entries: FileWithText[] = [];
@@ -129,7 +139,13 @@ const outlinePlan = memoize((plan: Plan) => {
   };
 });
 
-function judgeByPlan({ head, revision }: Sides, plan: Plan, file: string, listObjectChanges: () => ObjectChanges): Verdict {
+async function judgeByPlan(
+  { head, revision }: Sides,
+  plan: Plan,
+  file: string,
+  listObjectChanges: () => ObjectChanges,
+  findParts: (plan: Plan) => Promise<UncheckedParts>,
+): Promise<Verdict> {
   const { fails, shownKeys, firstReason, reasonsByFile, firstAcceptedReason, acceptedReasonsByFile } = outlinePlan(plan);
   if (fails) return { status: "shown" };
   const undeployed = acceptedReasonsByFile.get(file)?.find(({ cause }) => cause === "undeployed");
@@ -145,14 +161,20 @@ function judgeByPlan({ head, revision }: Sides, plan: Plan, file: string, listOb
   const changedKeys = Object.values(listObjectChanges()).flat();
   if (changedKeys.length > 0 && changedKeys.every(isAmongShown)) return { status: "shown" };
   const name = getRepositoryRelativeName(file, [revision.root]);
-  const isUnrenderedInput = plan.inputChanges?.some((change) => change.name === name && change.before !== change.after);
+  const inputChange = plan.inputChanges?.find((change) => change.name === name);
   // A gap of the whole unit is placed in its Chart.yaml or kustomization, and is not about that file.
   const isAboutFile = ownVerdict !== undefined && !["chart", "kustomization", "rules"].includes(head.files.getRole(file).kind);
-  if (isAboutFile || isUnrenderedInput) return verdict;
-  // An accepted gap is in every plan of its unit, so it stands for another file's change only if nothing else can.
+  if (isAboutFile || inputChange?.before !== inputChange?.after) return verdict;
+  // An accepted gap is in every plan of its unit, so it stands for another file's change only if that can lie in it.
   const isAccepted = verdict.status === "outOfScope";
-  if (shownKeys.length > 0) return isAccepted || changedKeys.length === 0 ? { status: "shown" } : verdict;
-  return isAccepted && changedKeys.length === 0 && hasWrittenObjects(head, file) ? { status: "noEffect" } : verdict;
+  const hasSameObjects = changedKeys.length === 0 && hasWrittenObjects(head, file);
+  if (shownKeys.length === 0) return isAccepted && hasSameObjects ? { status: "noEffect" } : verdict;
+  if (changedKeys.length > 0 && !isAccepted) return verdict;
+  if (hasSameObjects) return { status: "shown" };
+  const { unrendered, unpredicted } = await findParts(plan);
+  // An equal outline proves that the file's edit does not reach what was not rendered.
+  const part = unpredicted ?? (inputChange === undefined ? unrendered : undefined);
+  return part === undefined ? { status: "shown" } : { ...toGapVerdict(part), ...(part.isAccepted && { status: "outOfScope" }) };
 }
 
 function toGapVerdict({ cause, reason }: NotCheckedReason): Verdict {

@@ -6,7 +6,6 @@ import { projectConfigName } from "../../io/files/projectConfig.ts";
 import type { ApplyUnit } from "../../repository/deployers/applyUnit.ts";
 import { describeController } from "../../repository/deployers/deployer.ts";
 import { indexObjectKeys } from "../../repository/deployers/inventory.ts";
-import { getToolProfile } from "../../repository/deployers/tools.ts";
 import { createUnitFinding } from "../../unit/builds/unitFindings.ts";
 import { isForOtherCluster } from "../../unit/plan/otherCluster.ts";
 import { markPreexisting, mayBePreexisting } from "../../unit/plan/preexisting.ts";
@@ -29,6 +28,7 @@ import { applyBackstop, type BackstopContext } from "./backstop.ts";
 import type { Sides } from "./changedInputs.ts";
 import { listInputChanges } from "./inputChanges.ts";
 import type { ObjectDifference, ObjectVersions } from "./objectVersions.ts";
+import { reportRemoteCascades } from "./removedDeployers.ts";
 import { markUntouchedGaps } from "./untouchedGaps.ts";
 import { findUnusedValues } from "./unusedValues.ts";
 
@@ -98,18 +98,13 @@ export function createBaseComparison(sides: Sides, changes: UnitChanges, findClu
   async function holdAgainstRenderings(plan: Plan, hasStates: boolean, planBase: BackstopContext["planBase"]): Promise<Plan> {
     const selection = head.selections.get(plan.unit.id);
     if (selection === undefined || willUnitFail(plan) || isForOtherCluster(plan) || plan.leftOut.some(({ broken }) => broken)) return plan;
-    // A real cluster answers for all that a deployer applies but its hooks, so a further build would seldom add anything.
-    const isAnsweredByCluster =
-      findClusterView === undefined &&
-      getToolProfile(plan.unit).keepsInventory &&
-      plan.objects.every(({ hook, unnamed }) => hook === undefined && unnamed === undefined);
-    if (isAnsweredByCluster && records.needsBaseBuild(plan.unit)) return plan;
     const versions = await records.findVersions(selection.unit);
     if (versions === undefined) return plan;
     const checked = await applyBackstop(plan, versions, {
       sides,
       hasStates,
       isSimulated: standsForBase(plan.unit),
+      isRealCluster: findClusterView === undefined,
       isNewUnit: findFormerUnit(plan.unit) === undefined,
       isWhole: selection.isWhole,
       isMoved: async (key) => (await summarizeChange(changes)).gainedKeys.has(key),
@@ -142,11 +137,12 @@ export function createBaseComparison(sides: Sides, changes: UnitChanges, findClu
       return { ...plan, findings: [...plan.findings, ...(await getOrCompute(valueFindingsById, unit.id, () => checkValues(unit)))] };
     },
     async completePlan(ownPlan, hasStates) {
-      const planBase = memoize(async ({ unit }: Plan) => (findClusterView === undefined ? undefined : planFormerUnit(unit)));
-      const inputChanges = await listInputChanges(sides, ownPlan);
+      const planBase = memoize(({ unit }: Plan) => planFormerUnit(unit));
+      const inputChanges = await listInputChanges(sides, records, ownPlan);
       const withInputs = inputChanges.length === 0 ? ownPlan : { ...ownPlan, inputChanges };
-      const plan = await holdAgainstRenderings(withInputs, hasStates, () => planBase(ownPlan));
-      const basePlan = listFindings([plan]).some(mayBePreexisting) ? await planBase(ownPlan) : undefined;
+      const withCascades = await reportRemoteCascades(withInputs, sides, changes);
+      const plan = await holdAgainstRenderings(withCascades, hasStates, () => planBase(ownPlan));
+      const basePlan = findClusterView !== undefined && listFindings([plan]).some(mayBePreexisting) ? await planBase(ownPlan) : undefined;
       return basePlan === undefined ? plan : markPreexisting(plan, basePlan);
     },
     accountForFiles: (request) => accountForFiles(sides, changes, request),

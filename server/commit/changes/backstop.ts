@@ -20,11 +20,13 @@ import { type RemovalContext, reportRemovedObjects } from "./removedObjects.ts";
 import { isStoredAlike, toUnchanged, withRenderedDiff } from "./renderedDiff.ts";
 
 export interface BackstopContext extends RemovalContext {
+  /** Whether the plan is against a cluster, or its saved objects. If neither this nor `isSimulated` is set, it is against an earlier commit. */
+  readonly isRealCluster: boolean;
   /** Whether the base lacks the unit. */
   readonly isNewUnit: boolean;
   /** Names what else in the change can alter an object, as a clause. */
   findOtherCause(): Promise<string | undefined>;
-  /** Plans the base against itself. What that changes is no effect of the change. */
+  /** Plans the base against the same cluster. What that changes is no effect of the change. */
   planBase(): Promise<Plan | undefined>;
 }
 
@@ -33,7 +35,40 @@ export async function applyBackstop(plan: Plan, versions: ObjectVersions, contex
   const withoutRedefinitions = isSimulated ? settleRedefinedObjects(plan, versions, sides.revision.root, context) : plan;
   const withDifferences = await reportRemovedObjects(showDifferingObjects(withoutRedefinitions, versions, context), versions, context);
   // A real cluster may differ from the base, so an equal rendering proves nothing there.
-  return isSimulated ? settleEqualObjects(withDifferences, versions, context) : withDifferences;
+  return isSimulated ? settleEqualObjects(withDifferences, versions, context) : explainUnchangedObjects(withDifferences, versions, context);
+}
+
+/**
+ * Names the objects that differ from the base, and that the apply leaves as the cluster has them. If the base's version would change such an
+ * object, the cluster has the edit already. Otherwise the edit has no effect there.
+ */
+async function explainUnchangedObjects(plan: Plan, { differences }: ObjectVersions, context: BackstopContext): Promise<Plan> {
+  const namedIds = new Set(plan.unapplied?.map(({ object }) => getObjectId(object)));
+  const getDifference = ({ object }: PlannedObject): ObjectDifference | undefined => differences.get(getObjectId(object));
+  const silentObjects = [...groupBy(plan.objects.filter(isComparedWithLive), ({ object }) => getObjectId(object))].flatMap(
+    ([id, entries]) => {
+      const [before, after] = [getDifference(entries[0])?.before.at(-1), getDifference(entries[0])?.after.at(-1)];
+      const differs = after !== undefined && (before === undefined || !isStoredAlike(before, after));
+      return differs && !namedIds.has(id) && entries.every(({ action }) => action === "unchanged") ? entries[0] : [];
+    },
+  );
+  if (silentObjects.length === 0) return plan;
+  const hasEdit = silentObjects.some((planned) => getDifference(planned)?.before.length !== 0);
+  const basePlan = hasEdit ? await context.planBase() : undefined;
+  const idleIds = new Set(basePlan?.objects.flatMap(({ object, action }) => (action === "unchanged" ? getObjectId(object) : [])));
+  const isIdle = (planned: PlannedObject): boolean => idleIds.has(getObjectId(planned.object)) || isKnownToBeLeftAlone(planned);
+  const unapplied = silentObjects.filter(isIdle).map(({ object, file }): UnappliedChange => {
+    return { object, file, change: "edited", note: `${formatObjectKey(object)} is edited, and the apply does not change it` };
+  });
+  const names = silentObjects.flatMap((planned) => (isIdle(planned) ? [] : formatObjectKey(planned.object)));
+  const place = context.isRealCluster ? "the cluster" : "the last commit that built";
+  const note = `${formatList(names)} ${pluralize(names.length, "differs", "differ")} from the base, but not from ${place}`;
+  const noted = withNote(plan, names.length === 0 ? undefined : note);
+  return unapplied.length === 0 ? noted : { ...noted, unapplied: [...(plan.unapplied ?? []), ...unapplied] };
+}
+
+function isComparedWithLive(planned: PlannedObject): boolean {
+  return planned.removal === undefined && !isSentAnew(planned);
 }
 
 const unpredictedEdit = {
@@ -55,6 +90,7 @@ function showDifferingObjects(plan: Plan, { differences }: ObjectVersions, conte
     const show = (changes: Partial<PlannedObject>): void =>
       void replacements.set(planned, withRenderedDiff({ ...planned, ...changes }, before, after, context));
     if (planned.action === "notChecked" && planned.states?.after === undefined) show({});
+    if (!context.isSimulated) return;
     if (before === undefined || entries.some(({ action }) => action !== "unchanged") || isStoredAlike(before, after)) return;
     if (isKnownToBeLeftAlone(planned)) unapplied.push({ object: planned.object, file: planned.file, change: "edited" });
     else if (before.key.apiVersion !== after.key.apiVersion && planned.schemaSource !== "deduced")
@@ -86,8 +122,8 @@ function showDifferingObjects(plan: Plan, { differences }: ObjectVersions, conte
     if (entries.some(isSentAnew)) {
       for (const [index, planned] of entries.entries())
         replacements.set(planned, showHook(plan, planned, difference.after[index] ?? after, difference.before, context));
-    } else if (context.isSimulated && entries.length > 0) showSentObject(entries, difference);
-    else if (context.isWhole && (context.isSimulated || after.extra === "idleHook")) showMissingObject(difference.before.at(-1), after);
+    } else if (entries.length > 0) showSentObject(entries, difference);
+    else if (context.isWhole) showMissingObject(difference.before.at(-1), after);
   }
   const objects = [...plan.objects.map((planned) => replacements.get(planned) ?? planned), ...missingObjects];
   return unapplied.length === 0 ? { ...plan, objects } : { ...plan, objects, unapplied };

@@ -28,8 +28,8 @@ export interface BuildRecords {
   mayReadMore(unit: ApplyUnit): boolean | undefined;
   /** Whether a unit is built from a tag or commit, which the changed files are no part of. */
   isPinned(unit: ApplyUnit): boolean;
-  /** Whether `findVersions` would have to build the unit in the base. */
-  needsBaseBuild(unit: ApplyUnit): boolean;
+  /** Whether the head's build of a unit gave no objects at all, because it was refused or has no source. */
+  lacksRendering(unit: ApplyUnit): boolean;
   /** Pairs the objects of an affected unit. Undefined if a side has no rendering. */
   findVersions(unit: ApplyUnit): Promise<ObjectVersions | undefined>;
 }
@@ -47,6 +47,7 @@ export async function createBuildRecords(sides: Sides): Promise<BuildRecords> {
   const readersByFile = new Map<string, Set<ApplyUnit>>();
   const mayReadMoreById = new Map<string, boolean>();
   const pinnedIds = new Set<string>();
+  const refusedIds = new Set<string>();
   const versionsById = new Map<string, Promise<ObjectVersions | undefined>>();
   const unbuiltFormersById = new Map<string, ApplyUnit>();
 
@@ -76,6 +77,7 @@ export async function createBuildRecords(sides: Sides): Promise<BuildRecords> {
       const { unit } = after.selection;
       const lacksFormer = former !== undefined && before === undefined;
       if (after.rendered?.isPinned) pinnedIds.add(unit.id);
+      if (after.rendered?.rendering.refusal !== undefined) refusedIds.add(unit.id);
       recordReads(head, after, unit);
       if (before !== undefined) recordReads(base, before, unit);
       mayReadMoreById.set(unit.id, lacksFormer || mayReadMore(after) || (before !== undefined && mayReadMore(before)));
@@ -86,7 +88,7 @@ export async function createBuildRecords(sides: Sides): Promise<BuildRecords> {
     listReaders: (file) => [...(readersByFile.get(file) ?? [])],
     mayReadMore: ({ id }) => mayReadMoreById.get(id),
     isPinned: ({ id }) => pinnedIds.has(id),
-    needsBaseBuild: ({ id }) => unbuiltFormersById.has(id),
+    lacksRendering: ({ id, source }) => source.kind === "unavailable" || refusedIds.has(id),
     findVersions: (unit) => getOrCompute(versionsById, unit.id, () => pairWithUnbuiltFormer(unit)),
   };
 }

@@ -17,6 +17,8 @@ export interface FileReaders {
   readonly readers: readonly ApplyUnit[];
   /** A unit that read or was declared in the file, and that the change removes. `isShown`: another unit's plan tells what that does. */
   readonly removedUnit: { readonly unit: ApplyUnit; readonly isShown: boolean; readonly isDeclaredHere: boolean } | undefined;
+  /** The units that the file no longer declares, and whose removal no plan shows. */
+  readonly undeclaredUnits: readonly ApplyUnit[];
   /** A unit that has the file by the index, and that was not built from it. */
   readonly absentUnit: ApplyUnit | undefined;
 }
@@ -96,6 +98,7 @@ export function createFileReaderFinder(sides: Sides, changes: UnitChanges, plans
     return {
       readers,
       removedUnit: unshownUnits.find(({ isDeclaredHere }) => isDeclaredHere) ?? unshownUnits[0] ?? removedUnits[0],
+      undeclaredUnits: unshownUnits.flatMap(({ unit, isDeclaredHere }) => (isDeclaredHere ? unit : [])),
       absentUnit: headUsers.find((unit) => !head.selections.has(unit.id) || records.isPinned(unit)),
     };
   };

@@ -1,7 +1,7 @@
-/** What no rendering can show of a change: the version and values of a chart that was not fetched or is not known, and encrypted keys. */
+/** What no rendering can show of a change: the inputs of a unit, chart or base that was not rendered, and encrypted keys. */
 
-import { basename } from "node:path";
-import { isList, isMap, listAt, stringAt, type Value } from "../../../shared/fieldpath/value.ts";
+import { basename, join } from "node:path";
+import { stringAt, stringsAt, type Value } from "../../../shared/fieldpath/value.ts";
 import { isWithin } from "../../io/files/findFiles.ts";
 import { readTextWithin } from "../../io/files/git/repository.ts";
 import { kustomizationNames } from "../../io/files/index/kustomization.ts";
@@ -9,73 +9,93 @@ import { toMountPath } from "../../io/files/mounts.ts";
 import { getRepositoryRelativeName } from "../../repository/deployers/applyUnit.ts";
 import { locateWholeFile, parseLocatedDocuments } from "../../repository/render/locatedValues.ts";
 import type { InputChange, Plan } from "../../unit/types/plan.ts";
-import { listUnitPaths, type Sides } from "./changedInputs.ts";
+import type { BuildRecords } from "./buildRecords.ts";
+import { listIncludingFolders, listUnitPaths, type Sides } from "./changedInputs.ts";
 import { listEncryptedChanges } from "./encryptedChanges.ts";
+import { isEncrypted, type Outline, outlineKustomization, outlineObjects, outlineTemplate, outlineValues } from "./inputOutlines.ts";
+import { listDifferences, readWrittenObjects } from "./objectVersions.ts";
 
-const [maxFiles, maxValues] = [10, 10_000];
-/** Any value may end up in a Secret, so only booleans and the values of these keys are shown. */
-const publicKeyPattern =
-  /(?:^|[.[])(?:version|(?:app|chart|default)Version|tag|image|repository|chart|replicas|replicaCount|cpu|memory|size|port|storageClass(?:Name)?)(?:\]\.value)?$/;
-/** The lists whose items have names that are no secret, and say more than an index. */
-const namedListPattern = /^(?:dependencies|helmCharts|helm\.parameters)$|(?:^|\.)env$/;
+/** Further files are only listed by name. */
+const maxFiles = 50;
 
-export async function listInputChanges(sides: Sides, plan: Plan): Promise<readonly InputChange[]> {
-  return [...(await listChartInputChanges(sides, plan)), ...(await listEncryptedChanges(sides.revision, plan))];
+export async function listInputChanges(sides: Sides, records: BuildRecords, plan: Plan): Promise<readonly InputChange[]> {
+  return [...(await listUnrenderedChanges(sides, records, plan)), ...(await listEncryptedChanges(sides.revision, plan))];
 }
 
-/** Leaves out Kubernetes objects, such as a HelmRelease: the unit that applies them shows their diff. */
-async function listChartInputChanges({ head, revision }: Sides, { unit, gaps, objects }: Plan): Promise<readonly InputChange[]> {
-  const isUnrendered = unit.source.kind === "unavailable" || (unit.source.kind === "chart" && objects.length === 0 && gaps.length > 0);
+async function listUnrenderedChanges(sides: Sides, records: BuildRecords, plan: Plan): Promise<readonly InputChange[]> {
+  const { head, base, revision } = sides;
+  const { unit, gaps } = plan;
+  const isUnrendered = gaps.length > 0 && records.lacksRendering(unit);
   if (!isUnrendered && !gaps.some(({ cause }) => cause === "not-fetched")) return [];
   const generatorPaths = unit.declaration?.isManifest && unit.declaration.renderBlocker ? listUnitPaths(unit, revision.root) : [];
   const isInput = (file: string): boolean =>
     gaps.some((gap) => gap.file === file) ||
-    head.catalog.findUnitsUsing(file).some(({ id }) => id === unit.id) ||
+    [...head.catalog.findUnitsUsing(file), ...base.catalog.findUnitsUsing(toMountPath(revision, file))].some(({ id }) => id === unit.id) ||
     generatorPaths.some((target) => isWithin(file, target));
   const changes: InputChange[] = [];
   for (const file of revision.changedFiles.filter((file) => /\.ya?ml$/.test(file) && isInput(file)).slice(0, maxFiles)) {
-    const [before, after] = await Promise.all([
-      readScalars(toMountPath(revision, file), revision.folder),
-      readScalars(file, revision.root),
-    ]);
-    if (before === undefined || after === undefined) continue;
-    // A key that only moved is no change, so both sides list the keys that they share in the new order.
-    const sharedKeys = [...after.keys()].filter((key) => before.has(key));
-    const print = (scalars: ReadonlyMap<string, Value>, order = sharedKeys.values()): string =>
-      Array.from(scalars.keys(), (writtenKey) => {
-        const key = before.has(writtenKey) && after.has(writtenKey) ? (order.next().value ?? writtenKey) : writtenKey;
-        const value = scalars.get(key);
-        const isPublic =
-          typeof value === "boolean" || (publicKeyPattern.test(key) && /^[\w.:/+^~*<>= -]{0,200}(?:@sha256:\w+)?$/.test(String(value)));
-        return `${key}: ${isPublic ? value : scalars === after && before.has(key) && before.get(key) !== value ? "(hidden, changed)" : "(hidden)"}\n`;
-      }).join("");
-    changes.push({ name: getRepositoryRelativeName(file, [revision.root]), before: print(before), after: print(after) });
+    const outline = await outlineInput(sides, plan, file, isUnrendered);
+    if (outline !== undefined) changes.push({ name: getRepositoryRelativeName(file, [revision.root]), ...outline });
   }
   return changes;
 }
 
-/** Reads a file's scalars by their dotted paths. A missing file has none. */
-async function readScalars(file: string, root: string): Promise<ReadonlyMap<string, Value> | undefined> {
-  const text = (await readTextWithin(file, root).catch(() => undefined)) ?? "";
-  let documents: readonly Value[];
+/** Undefined if the file cannot be read, or if a plan shows its change. `isUnrendered` is false if only a part of the unit is. */
+async function outlineInput(sides: Sides, plan: Plan, file: string, isUnrendered: boolean): Promise<Outline | undefined> {
+  const { head, base, revision } = sides;
+  const formerFile = toMountPath(revision, file);
+  const [textBefore = "", textAfter = ""] = await Promise.all([
+    readTextWithin(formerFile, revision.folder).catch(() => undefined),
+    readTextWithin(file, revision.root).catch(() => undefined),
+  ]);
+  const role = (textAfter === "" ? base.files.getRole(formerFile) : head.files.getRole(file)).kind;
+  if (role === "template") return isUnrendered ? outlineTemplate(textBefore, textAfter) : undefined;
+  const [before, after] = [parseDocuments(file, textBefore), parseDocuments(file, textAfter)];
+  if (before === undefined || after === undefined) return undefined;
+  // Where a kustomization builds, its plan shows what a listed manifest adds, and that changes nothing else.
+  if (kustomizationNames.includes(basename(file)))
+    return outlineKustomization(before[0], after[0], (entry) => isUnrendered || !isLocalManifestName(entry));
+  const documents = [...before, ...after];
+  if (!documents.some((document) => stringAt(document, "metadata", "name") !== undefined))
+    return outlineValues(before, after, role === "overlayInput");
+
+  // The objects that a chart reads, such as its HelmRelease, are in the plan of the unit that applies them.
+  if (plan.unit.source.kind === "chart" || file === plan.unit.declaredAt.file || documents.some(isEncrypted)) return undefined;
+  const differences = listDifferences(readWrittenObjects(textBefore, file), readWrittenObjects(textAfter, file)).flatMap(
+    ([, difference]) => {
+      const { key } = difference.after[0] ?? difference.before[0] ?? {};
+      const isPredicted = plan.objects.some(
+        ({ object, action }) => object.kind === key?.kind && object.name.includes(key.name) && (!isUnrendered || action !== "notChecked"),
+      );
+      return isPredicted ? [] : difference;
+    },
+  );
+  if (differences.length === 0) return undefined;
+  // A patch or a generator's input may end up in a Secret, whatever kind it names.
+  if (role !== "manifest" && !isListedAsResource(sides, file)) return outlineValues(before, after, true);
+  return isUnrendered ? outlineObjects(differences) : undefined;
+}
+
+function isListedAsResource(sides: Sides, file: string): boolean {
+  const { head, base, revision } = sides;
+  return listIncludingFolders(sides, file).some((folder) =>
+    kustomizationNames.some((name) => {
+      const kustomization = join(folder, name);
+      const texts = [head.inputTexts.get(kustomization), base.inputTexts.get(toMountPath(revision, kustomization))];
+      const entries = texts.flatMap((text = "") => stringsAt(parseDocuments(kustomization, text)?.[0], "resources"));
+      return entries.some((entry) => join(folder, entry) === file);
+    }),
+  );
+}
+
+function isLocalManifestName(entry: string): boolean {
+  return /\.(?:ya?ml|json)$/.test(entry) && !entry.includes(":");
+}
+
+function parseDocuments(file: string, text: string): readonly Value[] | undefined {
   try {
-    documents = parseLocatedDocuments(text, locateWholeFile(file, text)).map(({ value }) => value);
+    return parseLocatedDocuments(text, locateWholeFile(file, text)).map(({ value }) => value);
   } catch {
     return undefined;
   }
-  if (kustomizationNames.includes(basename(file))) documents = [new Map([["helmCharts", listAt(documents[0], "helmCharts")]])];
-  else if (documents.some((document) => stringAt(document, "metadata", "name") !== undefined)) return undefined;
-  const scalars = new Map<string, Value>();
-  let visitCount = 0;
-  function visit(value: Value, path: string): void {
-    if (++visitCount > maxValues) return;
-    if (isMap(value)) for (const [key, child] of value) visit(child, path === "" ? key : `${path}.${key}`);
-    else if (isList(value)) {
-      const names = namedListPattern.test(path) ? value.map((item) => stringAt(item, "name")) : [];
-      const areUnique = new Set(names).size === value.length;
-      for (const [index, item] of value.entries()) visit(item, `${path}[${(areUnique && names[index]) || index}]`);
-    } else scalars.set(path, value);
-  }
-  for (const document of documents.filter(isMap)) visit(document, "");
-  return scalars;
 }

@@ -4,6 +4,7 @@ import { equalValues } from "../../../shared/fieldpath/compare.ts";
 import type { Value } from "../../../shared/fieldpath/value.ts";
 import { isLocalToolConfig } from "../../../shared/manifest/couldBeManifest.ts";
 import { splitDocuments } from "../../../shared/manifest/documents.ts";
+import type { GapCause } from "../../../shared/manifest/gapCause.ts";
 import { readDocumentsAsKubectl } from "../../../shared/manifest/kubectlValues.ts";
 import { readObjectKey } from "../../../shared/manifest/objectKey.ts";
 import { maxDocumentLength } from "../../../shared/manifest/parseDocument.ts";
@@ -14,6 +15,7 @@ import { toWorkingTreePath } from "../../io/files/mounts.ts";
 import { hashWithProcessKey } from "../../io/files/processDigest.ts";
 import type { RenderedUnit } from "../../repository/catalog/renderings.ts";
 import { getObjectId, type ObjectId } from "../../repository/deployers/objectId.ts";
+import { gapCauseByRefusalCode } from "../../repository/render/model.ts";
 import type { BuiltUnit, UnitTree } from "../selection/unitTree.ts";
 import type { Sides } from "./changedInputs.ts";
 import { listChangedReferences, listChangedVariables, usesVariable } from "./compareBuilds.ts";
@@ -41,6 +43,8 @@ export interface ObjectVersions {
   findEquality(key: ObjectKey, file: string): "certain" | "rendered" | undefined;
   /** Set if the head's rendering may lack objects of these kinds, or of any. */
   readonly missingKinds: readonly string[] | "any";
+  /** Why either side's rendering lacks objects. */
+  readonly missingCauses: readonly GapCause[];
   /** Whether an object that the deployer looks up, such as its source, differs. */
   readonly hasChangedReferences: boolean;
 }
@@ -74,6 +78,9 @@ export function pairObjects(sides: Sides, before: BuiltUnit | undefined, after: 
     differences,
     findEquality: createEqualityLookup(differences, equalities, sameFiles),
     missingKinds: leftOut.some(({ kinds }) => kinds === undefined) ? "any" : leftOut.flatMap(({ kinds = [] }) => kinds),
+    missingCauses: [...(was?.rendering.leftOut ?? []), ...leftOut].flatMap(({ code, kinds }) =>
+      kinds?.length === 0 ? [] : gapCauseByRefusalCode[code],
+    ),
     hasChangedReferences: references.length > 0,
   };
 }

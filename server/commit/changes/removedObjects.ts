@@ -15,6 +15,7 @@ import { resolvePrunedObjects } from "../../repository/deployers/policy.ts";
 import { getToolProfile, isSyncHook } from "../../repository/deployers/tools.ts";
 import { createObjectFinding, withFinding } from "../../unit/plan/linkedObjects.ts";
 import type { Gap, Plan, PlannedObject, UnappliedChange } from "../../unit/types/plan.ts";
+import { withNote } from "../ordering/model.ts";
 import type { Sides } from "./changedInputs.ts";
 import { type ObjectVersion, type ObjectVersions, readWrittenObjects } from "./objectVersions.ts";
 import { type DiffRequest, withRenderedDiff } from "./renderedDiff.ts";
@@ -38,6 +39,7 @@ export async function reportRemovedObjects(plan: Plan, versions: ObjectVersions,
   const [deletedKeys, keptKeys] = [indexRemovals(false), indexRemovals(true)];
   const [objects, gaps, unapplied] = [[...plan.objects], [...plan.gaps], [...(plan.unapplied ?? [])]];
   const leftByKubectl: ObjectVersion[] = [];
+  const undeletedNames: string[] = [];
   const isStillWritten = createStillWrittenTest(context.sides);
   const filesWithGaps = new Set([...plan.gaps, ...plan.outOfScope].map(({ file }) => file));
   /** A file that the head cannot read has a gap of its own, and may still hold its objects. */
@@ -55,7 +57,9 @@ export async function reportRemovedObjects(plan: Plan, versions: ObjectVersions,
     else if (!getToolProfile(unit).keepsInventory) leftByKubectl.push(version);
     else if (isChartCrd || isSyncHook(unit, value) || (unit.source.kind === "chart" && describeHelmOrArgoHook(value) !== undefined))
       unapplied.push({ ...change, note: `${unit.name} no longer has ${isChartCrd ? "" : "the hook "}${formatObjectKey(key)}` });
-    else if ((!context.isSimulated && !mayBeLeftOut) || (await context.isMoved(key))) continue;
+    else if (await context.isMoved(key)) continue;
+    // A real cluster may never have had the object, and its inventory has said so.
+    else if (!context.isSimulated && !mayBeLeftOut) undeletedNames.push(formatObjectKey(key));
     else {
       const deletion = context.isSimulated && mayBeLeftOut ? planPossibleDeletion(plan, version, context) : undefined;
       if (deletion === "kept") unapplied.push(change);
@@ -64,7 +68,8 @@ export async function reportRemovedObjects(plan: Plan, versions: ObjectVersions,
     }
   }
   unapplied.push(...noteLeftByKubectl(plan, leftByKubectl, context.sides));
-  return { ...plan, objects, gaps, ...(unapplied.length > 0 && { unapplied }) };
+  const note = `${unit.name} no longer has ${formatList(undeletedNames)}, for which no deletion is predicted`;
+  return withNote({ ...plan, objects, gaps, ...(unapplied.length > 0 && { unapplied }) }, undeletedNames.length === 0 ? undefined : note);
 }
 
 /** Leaves out an object that only gets another hash, or whose namespace is only spelled out or left to the default. */

@@ -1,8 +1,10 @@
 /** Drops the included overlays that turn out to be bases, since a base that is checked alone gives false errors. */
 
-import { getOrCompute } from "../../../shared/fieldpath/collections.ts";
-import { judgeInnerUnit } from "../../repository/catalog/innerUnits.ts";
+import { getOrCompute, groupByEachKey } from "../../../shared/fieldpath/collections.ts";
+import { readObjectKey } from "../../../shared/manifest/objectKey.ts";
+import { type InnerUnit, judgeInnerUnit } from "../../repository/catalog/innerUnits.ts";
 import type { ApplyUnit } from "../../repository/deployers/applyUnit.ts";
+import { getObjectId } from "../../repository/deployers/objectId.ts";
 import type { Rendering } from "../../repository/render/model.ts";
 import type { Plan } from "../../unit/types/plan.ts";
 import { toEvidence } from "../placement/unitEvidence.ts";
@@ -21,17 +23,36 @@ export async function confirmInnerOverlays(
   const render = (unit: ApplyUnit): Promise<Rendering> =>
     getOrCompute(renderingsById, unit.id, async () => (await planner.render(unit, { trace: "objects" })).rendering);
 
+  /** Whether a kustomization that includes the overlay keeps the names of all its objects, so that its plan has them already. */
+  async function isAppliedByIncluder({ unit, includers }: InnerUnit): Promise<boolean> {
+    const listIds = async (one: ApplyUnit) => (await render(one)).objects.map(({ value }) => getObjectId(readObjectKey(value)));
+    const ownIds = await listIds(unit);
+    const idSets = await Promise.all(includers.map(async (includer) => new Set(await listIds(includer))));
+    return ownIds.length > 0 && idSets.some((ids) => ownIds.every((id) => ids.has(id)));
+  }
+
   async function confirm(selection: UnitSelection): Promise<readonly UnitSelection[]> {
     const verdict = selection.inner === undefined || (await judgeInnerUnit(selection.inner, render));
     if (typeof verdict === "boolean") return verdict ? [selection] : [];
-    if (!hasCluster) return selection.inner?.isEnvironment ? [selection] : [];
+    if (!hasCluster) return selection.inner?.isEnvironment && !(await isAppliedByIncluder(selection.inner)) ? [selection] : [];
     const { plan } = await planSelectedUnit(planner, selection, { snapshots: true });
     return verdict(toEvidence(plan).objects) ? [selection] : keepCrash(plan);
   }
 
-  return flatMapUnits(selections, (selection) =>
+  const confirmed = await flatMapUnits(selections, (selection) =>
     confirm(selection).catch((error: unknown) => keepCrash(createCrashPlan(selection, error))),
   );
+  const innerSelectionsByIncluderId = groupByEachKey(confirmed, ({ inner }) => inner?.includers.map(({ id }) => id) ?? []);
+
+  /** A kustomization that cannot be built has its manifests checked as they are written. Those of a confirmed overlay would count twice. */
+  async function withoutInnerInputs(selection: UnitSelection): Promise<UnitSelection> {
+    const innerSelections = innerSelectionsByIncluderId.get(selection.unit.id) ?? [];
+    if (innerSelections.length === 0 || (await render(selection.unit)).refusal === undefined) return selection;
+    const builtInputs = await flatMapUnits(innerSelections, async ({ unit, inputs }) => ((await render(unit)).refusal ? [] : inputs));
+    const builtPaths = new Set(builtInputs.map(({ path }) => path));
+    return { ...selection, inputs: selection.inputs.filter(({ path }) => !builtPaths.has(path)) };
+  }
+  return innerSelectionsByIncluderId.size === 0 ? confirmed : flatMapUnits(confirmed, async (one) => [await withoutInnerInputs(one)]);
 }
 
 /** Keeps an overlay as a gap if checking it threw. Dropping it could hide a failure, and planning a base alone gives false errors. */

@@ -36,7 +36,14 @@ export function describeFileChange(changedFile: ChangedFile, getFileName: (file:
   const objectLists = Object.entries({ loses, gains, edits }).flatMap(([verb, keys]) =>
     keys.length === 0 ? [] : `${verb} ${formatList(keys.map(formatObjectKey), maxNamedObjects)}`,
   );
-  return [change, ...objectLists].join("; ");
+  return [change, ...objectLists, ...describeCascade(changedFile)].join("; ");
+}
+
+function describeCascade({ cascade }: ChangedFile): readonly string[] {
+  if (cascade === undefined) return [];
+  const [withData, others] = [cascade.withData, cascade.others].map((keys) => formatList(keys.map(formatObjectKey), maxNamedObjects));
+  const effects = [withData ? `may lose the data of ${withData}` : [], others ? `also deletes ${others}` : []].flat();
+  return [`a deletion in the cluster ${effects.join(", and ")}`];
 }
 
 const maxNamedObjects = 5;

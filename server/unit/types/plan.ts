@@ -60,7 +60,7 @@ export interface Plan {
   /** Assumptions made while rendering, such as the version that a version range resolved to. */
   readonly notes?: readonly string[];
   readonly texts: SourceTexts;
-  /** For a chart that was not fetched or is not known: the changed files that hold its version or values. Also the changed SOPS files. */
+  /** The changed inputs of whatever was not rendered, such as a chart that was not fetched. Also the changed SOPS files. */
   readonly inputChanges?: readonly InputChange[];
   /** What differs from the base in the unit's objects, and stays as it is in the cluster. */
   readonly unapplied?: readonly UnappliedChange[];
@@ -99,7 +99,7 @@ export interface UnappliedChange {
   readonly note?: string;
 }
 
-/** A file in base and head, as lines of "key: value" in which whatever may be secret is hidden. */
+/** A file in base and head, as lines in which whatever may be secret is hidden. */
 export type InputChange = Readonly<Record<"name" | "before" | "after", string>>;
 
 export type RuleSettings = Pick<Snapshot, "levels" | "ignores">;

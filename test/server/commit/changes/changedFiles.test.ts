@@ -4,7 +4,7 @@ import path from "node:path";
 import { describe, expect, test } from "vitest";
 import type { JsonReport } from "../../../../server/cli/jsonReport.ts";
 import { cli } from "../../../support/cli.ts";
-import { application, fluxKustomization, repositoryUrl, toYaml } from "../../../support/environments.ts";
+import { application, appliedByFlux, fluxKustomization, repositoryUrl, toYaml } from "../../../support/environments.ts";
 import { pathWithHelm } from "../../../support/helm.ts";
 import { repositoryWith } from "../../../support/repository.ts";
 
@@ -334,6 +334,186 @@ describe("an object whose rendering differs", () => {
     expect(comment).toContain("delete ClusterRule audit");
     expect(comment).not.toMatch(/default\/audit|namespace: default/);
   });
+});
+
+describe("an input beside a gap", () => {
+  const remote = (ref: string): string => `"https://git.example.com/vendor/addon//deploy?ref=${ref}"`;
+  const listing = (resources: string): string =>
+    `resources: [${resources}]\nconfigMapGenerator: [{name: env, namespace: shop, envs: [a.env]}]\n`;
+  const before = {
+    ...underFlux,
+    "apps/kustomization.yaml": listing(`a.yaml, ${remote("v1")}`),
+    "apps/a.yaml": settings("a"),
+    "apps/a.env": "LEVEL=info\n",
+  };
+  const edit = { "apps/a.yaml": settings("b") };
+
+  test.each<[string, Change, string]>([
+    ["may reach a remote base", { "apps/a.env": "LEVEL=debug\n" }, "apps/a.env changed: notChecked"],
+    [
+      "renames a remote base's objects",
+      { "apps/kustomization.yaml": `${before["apps/kustomization.yaml"]}images: [{name: addon, newTag: v2}]\n` },
+      "apps/kustomization.yaml changed: notChecked",
+    ],
+    [
+      "only lists another manifest",
+      { "apps/kustomization.yaml": listing(`a.yaml, b.yaml, ${remote("v1")}`), "apps/b.yaml": settings("b", "other") },
+      "apps/kustomization.yaml changed: shown",
+    ],
+  ])("%s", async (_, change, line) => expect(await prepare(before, { ...edit, ...change }).describe()).toContain(line));
+
+  test("is out of scope if the remote base is", async () =>
+    expect(await prepare(before, { ...edit, "apps/a.env": "LEVEL=debug\n" }).describe("-o json --out-of-scope not-fetched")).toContain(
+      "apps/a.env changed: outOfScope",
+    ));
+
+  test("shows a remote base's new version", async () =>
+    expect(await prepare(before, { "apps/kustomization.yaml": listing(`a.yaml, ${remote("v2")}`) }).getComment()).toMatch(
+      /^-resources: .*ref=v1\n\+resources: .*ref=v2$/m,
+    ));
+
+  test.each([
+    ["v1", "shown"],
+    ["v2", "notChecked"],
+  ])("gives an unchecked object the version %s", async (version, status) => {
+    const patched = (value: string): string =>
+      `resources: [a.yaml, db.yaml]\npatches: [{target: {kind: Database}, patch: '[{"op": "replace", "path": "/apiVersion", "value": "db.example.com/${value}"}]'}]\n`;
+    const database = (name: string, of: string): string => manifest("Database", name, "spec: {size: 1}", `db.example.com/${of}`);
+    const files = { ...underFlux, "apps/a.yaml": settings("a"), "apps/db.yaml": database("orders", "v1") };
+    const other = (of: string): string => manifest("Cache", "web", "spec: {size: 1}", `db.example.com/${of}`);
+    const { describe } = prepare(
+      { ...files, "apps/cache.yaml": other("v1"), "apps/kustomization.yaml": patched("v1").replace("[a.", "[cache.yaml, a.") },
+      { ...edit, "apps/cache.yaml": other("v2"), "apps/kustomization.yaml": patched(version).replace("db.yaml", "db.yaml, cache.yaml") },
+    );
+    expect(await describe()).toContain(`apps/kustomization.yaml changed: ${status}`);
+  });
+});
+
+describe("a unit that cannot be rendered", () => {
+  const secret = (value: string): string => manifest("Secret", "login", `stringData: {word: planted-${value}}`);
+
+  test("shows the diff of its manifests, patches and kustomization", async () => {
+    const files = (value: string, count: number): Files => ({
+      "apps/kustomization.yaml": `resources: [../base/web, a.yaml, b.yaml]\npatches: [{path: patch.yaml, target: {name: login}}]\nimages: [{name: web, newTag: v${count}}]\nsecretGenerator: [{name: a, literals: [a=planted-${value}]}]\n`,
+      "apps/a.yaml": settings(value),
+      "apps/b.yaml": secret(value),
+      "apps/patch.yaml": manifest("Any", "any", `stringData: {other: planted-${value}}`),
+    });
+    const submodule = { ".gitmodules": '[submodule "base"]\n\tpath = base\n\turl = https://git.example.com/acme/base.git\n' };
+    const comment = await prepare({ ...underFlux, ...submodule, ...files("a", 1) }, files("b", 2)).getComment();
+    for (const line of ["+images[web].newTag: v2", "+  mode: b", "(hidden, 9 bytes, changed)", "+stringData.other: (hidden, changed)"])
+      expect(comment).toContain(line);
+    expect(comment).not.toMatch(/planted|cGxhbnRlZ/);
+  });
+
+  test("shows the diff of its templates, unless they may hold a Secret", async () => {
+    const templates = (value: string): Files => ({
+      "chart/templates/settings.yaml": settings(`"{{ .Values.${value} }}"`),
+      "chart/templates/login.yaml": `{{ $word := "planted-${value}" }}\n${settings("a", "other")}---\n${secret("{{ $word }}")}`,
+      "chart/templates/any.yaml": manifest("{{ .Values.kind }}", "any", `data: {word: planted-${value}}`),
+    });
+    const comment = await prepare({ ...umbrella, ...underArgo, ...templates("a") }, templates("b")).getComment();
+    expect(comment).toContain('+data: {mode: "{{ .Values.b }}"}');
+    expect(comment).toContain("+(hidden, changed)");
+    expect(comment).not.toContain("planted");
+  });
+});
+
+describe("against a cluster, an object whose rendering differs", () => {
+  const configMap = (data: object, name = "settings") => ({
+    apiVersion: "v1",
+    kind: "ConfigMap",
+    metadata: { name, namespace: "shop" },
+    data,
+  });
+  async function check(before: object, after: object, live: object | undefined): Promise<string> {
+    const { root, write } = repositoryWith({ "apps/a.yaml": toYaml(before), "live.yaml": toYaml(live ?? configMap({}, "other")) });
+    write("apps/a.yaml", toYaml(after));
+    return (
+      await cli("check -f apps --live live.yaml --changed-since HEAD --field-manager kustomize-controller -o markdown", { cwd: root })
+    ).stdout;
+  }
+  const [former, current] = [configMap({ mode: "a" }), configMap({ mode: "b" })];
+
+  test("is named if the cluster has the edit already", async () =>
+    expect(await check(former, current, appliedByFlux(current, "apps"))).toContain(
+      "ConfigMap shop/settings differs from the base, but not from the cluster",
+    ));
+
+  test("is counted if neither version would change it", async () => {
+    const live = { ...current, metadata: { ...current.metadata, managedFields: [] as object[] } };
+    const owns = (manager: string) => ({
+      manager,
+      operation: "Apply",
+      apiVersion: "v1",
+      fieldsType: "FieldsV1",
+      fieldsV1: { "f:data": { "f:mode": {} } },
+    });
+    live.metadata.managedFields.push(owns("kustomize-controller"), owns("operator"));
+    const withTime = { ...current, metadata: { ...current.metadata, generation: 2 } };
+    expect(await check(withTime, current, live)).toMatch(/^### Apply plan: 1 unchanged; 1 edit not applied/);
+  });
+
+  test("has its diff if the live object is not known", async () =>
+    expect(await check(former, current, undefined)).toContain("-  mode: a\n+  mode: b"));
+});
+
+describe("a removed app of apps", () => {
+  function cascading(name: string, folder: string, destination?: object): string {
+    const { metadata, ...rest } = application(name, folder, destination);
+    return toYaml({ ...rest, metadata: { ...metadata, finalizers: ["resources-finalizer.argocd.argoproj.io"] } });
+  }
+  const before = {
+    "boot/root.yaml": cascading("root", "root"),
+    "root/a.yaml": settings("a"),
+    "root/team.yaml": cascading("team", "team"),
+    "team/db.yaml": cascading("db", "db"),
+    "db/claim.yaml": claim,
+  };
+
+  test("names its children and their data if nothing is known to delete it", async () =>
+    expect(await prepare(before, { boot: undefined }).getComment()).toContain(
+      "may lose the data of PersistentVolumeClaim shop/orders, and also deletes ConfigMap shop/settings, Application argocd/team and Application argocd/db",
+    ));
+
+  test("names no data that an Application without a finalizer leaves behind", async () =>
+    expect(await prepare({ ...before, "team/db.yaml": toYaml(application("db", "db")) }, { boot: undefined }).getComment()).not.toContain(
+      "orders",
+    ));
+
+  test("may lose the data of a child in another cluster", async () => {
+    const { run } = prepare({ ...before, "team/db.yaml": cascading("db", "db", { name: "edge" }) }, { "root/team.yaml": undefined });
+    const { code, stdout } = await run("--fail-on data-loss");
+    expect([code, stdout]).toEqual([
+      1,
+      expect.stringMatching(/may delete PersistentVolumeClaim shop\/orders.*goes with Application argocd\/db/),
+    ]);
+  });
+});
+
+describe("an overlay that others include", () => {
+  const layers = {
+    "base/kustomization.yaml": "resources: [a.yaml]\n",
+    "base/a.yaml": settings("a"),
+    "prod/kustomization.yaml": "namespace: prod\nresources: [../base]\n",
+  };
+  const staging = { "staging/kustomization.yaml": "namespace: staging\nresources: [../prod]\n" };
+
+  test.each<[string, Files, string]>([
+    ["another renames it", staging, "2 objects in 2 affected apply units: 2 to update"],
+    [
+      "another passes it on",
+      { ...staging, "all/kustomization.yaml": "resources: [../prod]\n" },
+      "2 objects in 2 affected apply units: 2 to update",
+    ],
+    [
+      "its includer is broken",
+      { "all/kustomization.yaml": "resources: [../prod, missing.yaml]\n" },
+      "1 object in 2 affected apply units: 1 to update",
+    ],
+  ])("counts each object once if %s", async (_, files, summary) =>
+    expect((await prepare({ ...layers, ...files }, { "base/a.yaml": settings("b") }).run("-o text")).stdout).toContain(summary),
+  );
 });
 
 describe("an object whose rendering is equal", () => {
