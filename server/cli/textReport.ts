@@ -191,7 +191,7 @@ function formatSummary(run: PlanRun, styles: TextStyles): string {
       joinNonEmpty("; ", findingsText, outcome),
     );
   const noFindingsText = isConclusive && run.isComplete && selectUncountedFiles(run.changedFiles).length === 0 ? "no findings" : "";
-  const extent = run.hasOnlyAffectedUnits ? formatCount(run.plans.length, "affected apply unit") : formatCount(files, "file");
+  const extent = run.hasOnlyAffectedUnits ? "the affected apply units" : formatCount(files, "file");
   return `${formatCount(objectCount, "object")} in ${extent}: ${joinNonEmpty("; ", outcome, findingsText || noFindingsText) || "nothing was checked"}`;
 }
 

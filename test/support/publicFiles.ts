@@ -32,7 +32,7 @@ const namesByFolder: Readonly<Record<string, string>> = {
   "checks/rules/ownership": "applyConflict controlledObject editedByHand takesOver unreadableOwners",
   "checks/rules/removals": "losesClaims recreatesObject reinstallsRelease removesField removesObject",
   "checks/rules/retirement": "planRetirement retirementText",
-  "checks/rules/validity": `generateName invalidField namespaces nullValue podAdmission serverWarning textProblems unknownField unknownKind
+  "checks/rules/validity": `generateName immutableField invalidField namespaces nullValue podAdmission serverWarning textProblems unknownField unknownKind
     wrongType`,
 
   "repository/catalog": "builtObjects catalog fileRenderings innerUnits keptParents model renderings unitFinder units",

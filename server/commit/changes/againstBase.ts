@@ -18,6 +18,7 @@ import { withNote } from "../ordering/model.ts";
 import { flatMapUnits } from "../planner/concurrency.ts";
 import { planSelectedUnit } from "../planner/planSelection.ts";
 import { getOrAddSelection } from "../selection/unitTree.ts";
+import { settleFinishedJobs } from "../simulation/finishedJobs.ts";
 import type { FindClusterView } from "../simulation/simulateBase.ts";
 import { withSimulatedCluster } from "../simulation/simulatedCluster.ts";
 import { settleUnchangedUnknowns } from "../simulation/unchangedUnknowns.ts";
@@ -131,7 +132,7 @@ export function createBaseComparison(sides: Sides, changes: UnitChanges, findClu
     async refine(unit, prediction) {
       if (!affectedIds.has(unit.id) || prediction.placement?.runsHere === false) return prediction;
       const versions = findClusterView && prediction.objects.length > 0 ? await records.findVersions(unit) : undefined;
-      const settled = await settleUnknowns(unit, prediction);
+      const settled = await settleUnknowns(unit, findClusterView === undefined ? prediction : settleFinishedJobs(prediction));
       const plan = versions === undefined ? settled : await checkApiVersions(settled, versions, head);
       if (plan.unit.source.kind !== "chart" || plan.objects.length === 0) return plan;
       return { ...plan, findings: [...plan.findings, ...(await getOrCompute(valueFindingsById, unit.id, () => checkValues(unit)))] };

@@ -30,15 +30,27 @@ interface RemovedUnit {
   readonly isRemote: boolean;
 }
 
-/** Lists what the deletion of these units' deployer objects deletes, at any depth. A unit that cannot be rendered adds nothing. */
-async function listCascadedObjects(base: UnitTree, units: readonly ApplyUnit[]): Promise<readonly CascadedObject[]> {
+interface Cascade {
+  readonly objects: readonly CascadedObject[];
+  /** The deployer objects that go with their generator. */
+  readonly generatedKeys: readonly ObjectKey[];
+  /** Whether a unit could not be rendered in full. */
+  readonly isIncomplete: boolean;
+}
+
+/** Finds what the deletion of these units' deployer objects deletes, at any depth. */
+async function followCascade(base: UnitTree, units: readonly ApplyUnit[]): Promise<Cascade> {
+  const generatedKeysByUnitId = new Map<string, ObjectKey>();
+  let isIncomplete = false;
   const objectsByUnitId = new Map<string, readonly CascadedObject[]>();
   async function visit(removed: RemovedUnit): Promise<readonly RemovedUnit[]> {
     const { unit } = removed;
     const { applied, children } = await applyUnit(base, getOrAddSelection(base, unit), undefined, true);
     const { controller } = applied;
     const cascade = controller && findCascadingDeletion(withEntry(asMap(controller.value ?? null), "status", controller.status));
+    if (controller !== undefined && unit.deployer?.generatedBy !== undefined) generatedKeysByUnitId.set(unit.id, controller.key);
     if (controller === undefined || cascade === undefined) return [];
+    isIncomplete ||= applied.gaps.length > 0;
     const ownerName = formatObjectKey(controller.key);
     const origin = { owner: controller.key, unit: ownerName, cause: `it goes with ${ownerName}`, notPrunedReason: undefined };
     const objects = applied.objects.flatMap(({ key, value }) =>
@@ -61,7 +73,11 @@ async function listCascadedObjects(base: UnitTree, units: readonly ApplyUnit[]):
     visit,
   );
   // The units are built concurrently, and the report must not depend on which ends first.
-  return visitedIds.flatMap((id) => objectsByUnitId.get(id) ?? []);
+  return {
+    objects: visitedIds.flatMap((id) => objectsByUnitId.get(id) ?? []),
+    generatedKeys: visitedIds.flatMap((id) => generatedKeysByUnitId.get(id) ?? []),
+    isIncomplete,
+  };
 }
 
 /** Whether the object is the unit's deployer object, or a generator that takes that along. */
@@ -77,11 +93,12 @@ function isDeletedWith({ deployer }: ApplyUnit, key: ObjectKey): boolean {
 /** Says what would go with the deployer objects that a file loses, if someone deletes those. Undefined if nothing is known to. */
 export async function findPossibleCascade(base: UnitTree, removedUnits: readonly ApplyUnit[]): Promise<ChangedFile["cascade"]> {
   const units = removedUnits.filter(({ deployer }) => deployer && (!deployer.generatedBy || hasCascadingDeletion(deployer.generatedBy)));
+  const { generatedKeys, isIncomplete, ...cascade } = await followCascade(base, units);
   // A unit that applies its own deployer object would name that again.
-  const objects = (await listCascadedObjects(base, units)).filter(({ key }) => !units.some((unit) => isDeletedWith(unit, key)));
-  if (objects.length === 0) return undefined;
+  const objects = cascade.objects.filter(({ key }) => !units.some((unit) => isDeletedWith(unit, key)));
+  if (objects.length + generatedKeys.length === 0 && !isIncomplete) return undefined;
   const listKeys = (losesData: boolean) => objects.flatMap((object) => (deletionLosesData(object) === losesData ? object.key : []));
-  return { withData: listKeys(true), others: listKeys(false) };
+  return { withData: listKeys(true), others: [...listKeys(false), ...generatedKeys], ...(isIncomplete && { isIncomplete }) };
 }
 
 /** Adds what the plan's deletions take along in other clusters. Those were not read, so each is a possible deletion. */
@@ -98,7 +115,7 @@ export async function reportRemoteCascades(plan: Plan, { head, base }: Sides, ch
   const deletions: PlannedObject[] = [];
   for (const { object, file, range } of owners.filter(({ removal }) => removal?.owner === undefined)) {
     const units = [...remainingUnits].filter((unit) => isDeletedWith(unit, object) && remainingUnits.delete(unit));
-    for (const cascaded of (await listCascadedObjects(base, units)).filter((one) => one.isRemote)) {
+    for (const cascaded of (await followCascade(base, units)).objects.filter((one) => one.isRemote)) {
       const planned: PlannedObject = {
         object: cascaded.key,
         action: "delete",

@@ -8,6 +8,7 @@ import { isLockedByGitCrypt } from "../../../shared/manifest/gitCrypt.ts";
 import { parseDocument } from "../../../shared/manifest/parseDocument.ts";
 import { buildFails } from "../../checks/rules/deployment/buildFails.ts";
 import type { Cluster } from "../../io/cluster/ports.ts";
+import type { WorkspaceFiles } from "../../io/files/files.ts";
 import { isWithin } from "../../io/files/findFiles.ts";
 import { readTextFile } from "../../io/files/regularFile.ts";
 import type { Workspace } from "../../repository/catalog/model.ts";
@@ -42,8 +43,13 @@ export interface Planner extends Workspace, LastReleaseReader, ReleasePrefetcher
   render(unit: ApplyUnit, context: Pick<RenderContext, "trace" | "signal" | "readLastRelease">): Promise<RenderedUnit>;
   /** The rule severities and ignores for a file. */
   getRuleConfig(file: string): RuleSettings;
-  /** `wrapCluster` gives the session another view of the cluster. */
-  openSession(rendered: RenderedUnit | undefined, options?: PlanOptions, wrapCluster?: (cluster: Cluster) => Cluster): PlanningSession;
+  /** `views` give the session another view of the cluster and the files. */
+  openSession(rendered: RenderedUnit | undefined, options?: PlanOptions, views?: SessionViews): PlanningSession;
+}
+
+interface SessionViews {
+  wrapCluster(cluster: Cluster): Cluster;
+  wrapFiles(files: WorkspaceFiles): WorkspaceFiles;
 }
 
 export interface PlannedSelection {

@@ -75,7 +75,7 @@ export function openUnitTree(
     render: (unit, context) => catalog.render(unit, { ...context, open: inputTexts }),
     readLastRelease: chartTargets.readLastRelease,
     prefetchRelease: options.released ? async () => undefined : chartTargets.prefetchRelease,
-    openSession(rendered, { states, snapshots, detailsFor, commit, runsHere } = {}, wrapCluster) {
+    openSession(rendered, { states, snapshots, detailsFor, commit, runsHere } = {}, views) {
       const { cluster: loadCluster } = options;
       return createUnitSession({
         ...options,
@@ -85,8 +85,8 @@ export function openUnitTree(
           return isPodPolicy(key) ? toPodPolicyChange(key, rendered?.release?.namespace, value) : [];
         }),
         runsHere,
-        ...(loadCluster && wrapCluster && { cluster: (): Promise<Cluster> => loadCluster().then(wrapCluster) }),
-        files: getFilesForUnit(rendered),
+        ...(loadCluster && views && { cluster: (): Promise<Cluster> => loadCluster().then(views.wrapCluster) }),
+        files: views?.wrapFiles(getFilesForUnit(rendered)) ?? getFilesForUnit(rendered),
         allowsAnyNamespace: rendered?.release !== undefined || rendered?.unit.deployer !== undefined,
         keepsFresh: false,
         isBatch: true,

@@ -16,6 +16,7 @@ import type { BaseGap } from "../changes/unreadableInputs.ts";
 import type { Planner } from "../planner/planSelection.ts";
 import type { UnitSelection } from "../selection/selectUnits.ts";
 import { selectNewGaps } from "./baseGaps.ts";
+import { withUsualNamespace, withUsualNamespaces } from "./usualNamespaces.ts";
 
 export interface AppliedObject {
   readonly key: ObjectKey;
@@ -65,12 +66,18 @@ export const emptyClusterView: ClusterView = {
 export function withSimulatedCluster(planner: Planner, selection: UnitSelection, view: ClusterView): Planner {
   return {
     ...planner,
-    render: async (unit, context) => markEditedHooks(addBaseGaps(await planner.render(unit, context), view.own), view.own),
+    render: async (unit, context) =>
+      markEditedHooks(addBaseGaps(withUsualNamespace(await planner.render(unit, context)), view.own), view.own),
     prefetchRelease: async () => undefined,
     readLastRelease: async (_unit, { name }) => view.own?.release && { name: undefined, answer: findRelease(view, name) },
     openSession: (rendered, options) =>
-      planner.openSession(rendered, { ...options, runsHere: true }, (cluster) =>
-        simulate(cluster, withoutSharedGaps(view, rendered), listSentNames(selection, rendered)),
+      planner.openSession(
+        rendered,
+        { ...options, runsHere: true },
+        {
+          wrapCluster: (cluster) => simulate(cluster, withoutSharedGaps(view, rendered), listSentNames(selection, rendered)),
+          wrapFiles: withUsualNamespaces,
+        },
       ),
   };
 }

@@ -42,7 +42,11 @@ export function describeFileChange(changedFile: ChangedFile, getFileName: (file:
 function describeCascade({ cascade }: ChangedFile): readonly string[] {
   if (cascade === undefined) return [];
   const [withData, others] = [cascade.withData, cascade.others].map((keys) => formatList(keys.map(formatObjectKey), maxNamedObjects));
-  const effects = [withData ? `may lose the data of ${withData}` : [], others ? `also deletes ${others}` : []].flat();
+  const effects = [
+    withData ? `may lose the data of ${withData}` : [],
+    others ? `also deletes ${others}` : [],
+    cascade.isIncomplete ? "deletes objects that could not be rendered" : [],
+  ].flat();
   return [`a deletion in the cluster ${effects.join(", and ")}`];
 }
 

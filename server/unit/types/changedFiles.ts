@@ -18,6 +18,6 @@ export interface ChangedFile {
   readonly gains?: readonly ObjectKey[];
   readonly loses?: readonly ObjectKey[];
   readonly edits?: readonly ObjectKey[];
-  /** What goes with the Flux and Argo CD objects that the file loses, if someone deletes those. */
-  readonly cascade?: { readonly withData: readonly ObjectKey[]; readonly others: readonly ObjectKey[] };
+  /** What goes with the Flux and Argo CD objects that the file loses, if someone deletes those. `isIncomplete`: not all was rendered. */
+  readonly cascade?: { readonly withData: readonly ObjectKey[]; readonly others: readonly ObjectKey[]; readonly isIncomplete?: true };
 }

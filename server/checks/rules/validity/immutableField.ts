@@ -54,7 +54,7 @@ function describeImmutableChangeOutcome(snapshot: Snapshot, change: ImmutableFie
   if (recreation === undefined) {
     const failure = { detail: reason, ...adviseOnImmutableChange(snapshot, change) };
     if (mayBeDeletedJob(snapshot))
-      return { ...failure, verdict: "fails", detail: `unless the Job is gone by now, ${reason}`, severity: "warning" };
+      return { ...failure, verdict: "fails", detail: `${deletedJobCondition}, ${reason}`, severity: "warning" };
     return hasUnmodelledDeployerOptions(snapshot)
       ? { ...failure, verdict: "mayFail", severity: "warning" }
       : { ...failure, verdict: "fails" };
@@ -66,6 +66,9 @@ function describeImmutableChangeOutcome(snapshot: Snapshot, change: ImmutableFie
   if (!recreation.dependsOnDeployerVersion) return { verdict: "changes", detail, severity: "information" };
   return { verdict: "changes", detail, severity: "warning", advice: "If your version fails instead, delete the object first" };
 }
+
+/** Begins the `detail` of a failure that `mayBeDeletedJob` puts in doubt. */
+export const deletedJobCondition = "unless the Job is gone by now";
 
 /** Without a cluster, the base stands for what exists. A Job that nothing keeps in place has often been run once and deleted. */
 function mayBeDeletedJob({ live, object, policy }: Snapshot): boolean {

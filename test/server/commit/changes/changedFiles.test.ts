@@ -301,6 +301,16 @@ describe("an object whose rendering differs", () => {
     expect(await prepare(before, { "apps/a.yaml": text }).getComment()).toMatch(expected);
   });
 
+  test("is deleted by an Application that has no namespace", async () => {
+    const before = {
+      "argo/shop.yaml": toYaml({ ...application("shop", "apps"), metadata: { name: "shop" } }),
+      "apps/a.yaml": settings("a"),
+    };
+    const { code, stdout } = await prepare({ ...before, "apps/b.yaml": claim }, { "apps/b.yaml": undefined }).run("--fail-on data-loss");
+    expect([code, stdout]).toEqual([1, expect.stringContaining("will delete PersistentVolumeClaim shop/orders")]);
+    expect(stdout).not.toContain("not checked");
+  });
+
   test("may be deleted beside a remote base", async () => {
     const listing = (names: string): string => `resources: [${names}, "https://git.example.com/vendor/addon//deploy?ref=v1.0.0"]\n`;
     const before = {
@@ -481,6 +491,17 @@ describe("a removed app of apps", () => {
       "orders",
     ));
 
+  test("names generated Applications, and says if a child could not be rendered", async () => {
+    const { metadata, spec } = application("{{name}}", "chart");
+    const set = {
+      ...application("set", ""),
+      kind: "ApplicationSet",
+      spec: { generators: [{ list: { elements: [{ name: "web" }] } }], template: { metadata, spec } },
+    };
+    const comment = await prepare({ ...before, ...umbrella, "root/team.yaml": toYaml(set) }, { boot: undefined }).getComment();
+    expect(comment).toContain("ApplicationSet argocd/set and Application argocd/web, and deletes objects that could not be rendered");
+  });
+
   test("may lose the data of a child in another cluster", async () => {
     const { run } = prepare({ ...before, "team/db.yaml": cascading("db", "db", { name: "edge" }) }, { "root/team.yaml": undefined });
     const { code, stdout } = await run("--fail-on data-loss");
@@ -500,16 +521,16 @@ describe("an overlay that others include", () => {
   const staging = { "staging/kustomization.yaml": "namespace: staging\nresources: [../prod]\n" };
 
   test.each<[string, Files, string]>([
-    ["another renames it", staging, "2 objects in 2 affected apply units: 2 to update"],
+    ["another renames it", staging, "2 objects in the affected apply units: 2 to update"],
     [
       "another passes it on",
       { ...staging, "all/kustomization.yaml": "resources: [../prod]\n" },
-      "2 objects in 2 affected apply units: 2 to update",
+      "2 objects in the affected apply units: 2 to update",
     ],
     [
       "its includer is broken",
       { "all/kustomization.yaml": "resources: [../prod, missing.yaml]\n" },
-      "1 object in 2 affected apply units: 1 to update",
+      "1 object in the affected apply units: 1 to update",
     ],
   ])("counts each object once if %s", async (_, files, summary) =>
     expect((await prepare({ ...layers, ...files }, { "base/a.yaml": settings("b") }).run("-o text")).stdout).toContain(summary),

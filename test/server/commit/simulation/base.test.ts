@@ -67,7 +67,8 @@ describe("a Job with another image", () => {
   ])("%s", async (_, files, ttl, severity) => {
     const [before, change] = [{ ...files, "app/job.yaml": job("old", ttl) }, { "app/job.yaml": job("new", ttl) }];
     expect(await planAfter(before, change)).toContain(`${severity} immutable-field`);
-    expect((await runAfter(before, change, "check -R -f .")).code).toBe(severity === "error" ? 1 : 0);
+    const { code, stdout } = await runAfter(before, change, "check -R -f .");
+    expect([code, stdout.includes("will fail")]).toEqual(severity === "error" ? [1, true] : [0, false]);
   });
 });
 

@@ -1,0 +1,31 @@
+/**
+ * A deployer object without a namespace cannot be looked up, and neither can its inventory. In a simulated cluster it lives where its tool
+ * usually has it.
+ */
+import { memoize } from "../../../shared/fieldpath/collections.ts";
+import type { WorkspaceFiles } from "../../io/files/files.ts";
+import type { GitOpsObject } from "../../io/files/index/gitOps.ts";
+import type { RenderedUnit } from "../../repository/catalog/renderings.ts";
+import { findDeployer } from "../../repository/deployers/registry.ts";
+
+/** Memoized, because a session tells deployer objects apart by identity. */
+const placeDeployer = memoize((deployer: GitOpsObject): GitOpsObject => {
+  const namespace = deployer.namespace ?? findDeployer({ controller: deployer })?.getControllerKey?.(deployer).namespace;
+  return namespace === deployer.namespace ? deployer : { ...deployer, namespace };
+});
+
+export function withUsualNamespace(rendered: RenderedUnit): RenderedUnit {
+  const { unit, deployer } = rendered;
+  if (unit.deployer === undefined || deployer === undefined || deployer.namespace !== undefined) return rendered;
+  const { namespace } = placeDeployer(unit.deployer);
+  return { ...rendered, deployer: { ...deployer, namespace }, unit: { ...unit, deployer: { ...unit.deployer, namespace } } };
+}
+
+/** The same for the manifests that are analyzed as they are written, and take their deployer from the index. */
+export function withUsualNamespaces(files: WorkspaceFiles): WorkspaceFiles {
+  return {
+    ...files,
+    listAppliedFolders: (file) =>
+      files.listAppliedFolders(file).map((folder) => (folder.deployer ? { ...folder, deployer: placeDeployer(folder.deployer) } : folder)),
+  };
+}
