@@ -4,6 +4,7 @@ import * as vscode from "vscode";
 import { couldBeManifest } from "../shared/manifest/couldBeManifest.ts";
 import type { DocumentPositionParams } from "../shared/messages.ts";
 import type { FileLocation } from "../shared/protocol/preview.ts";
+import { isValuesPath } from "./fileNames.ts";
 
 /** Other extensions assign the language ID "helm" to chart templates. */
 export const supportedLanguageIds: readonly string[] = ["yaml", "json", "helm"];
@@ -15,15 +16,6 @@ export function isSyncedWithServer({ uri, languageId }: vscode.TextDocument): bo
 
 export function isManifest(document: vscode.TextDocument): boolean {
   return isSyncedWithServer(document) && (document.uri.path.endsWith("/.field-ownership.yaml") || couldBeManifest(document.getText()));
-}
-
-/** Kustomize needs no `kind` in its file, so only the name tells. */
-export function isKustomizationPath(file: string): boolean {
-  return /(?:^|\/)(?:kustomization\.ya?ml|Kustomization)$/.test(file);
-}
-
-export function isValuesPath(file: string): boolean {
-  return /(?:\/Chart|values[\w.-]{0,100})\.ya?ml$/.test(file);
 }
 
 /**

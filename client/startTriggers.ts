@@ -1,8 +1,9 @@
 /** Starts the language server once there is something to check: an open deployment file, or a changed one. */
 import * as vscode from "vscode";
-import { hasChangedDeploymentFiles } from "./changes/changedFiles.ts";
-import { holdsManifest, isKustomizationPath, isManifest, isSyncedWithServer, mayBeHelmValues } from "./documents.ts";
+import { hasChangedDeploymentFiles } from "./changes/repositories.ts";
+import { holdsManifest, isManifest, isSyncedWithServer, mayBeHelmValues } from "./documents.ts";
 import type { FeatureHost } from "./feature.ts";
+import { isKustomizationPath } from "./fileNames.ts";
 
 interface Starter {
   isStarting(): boolean;

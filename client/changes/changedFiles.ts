@@ -1,23 +1,23 @@
-/** Finds out whether the user's Git changes touch a deployment file, at a fraction of the cost of starting the language server. */
-import { readFile, stat } from "node:fs/promises";
+/**
+ * Finds out whether the user's Git changes touch a deployment file, at a fraction of the cost of starting the language server.
+ * Invariant: a file that may be a manifest, and that a limit keeps from being read, counts as one.
+ */
+import { createReadStream } from "node:fs";
+import { stat } from "node:fs/promises";
 import path from "node:path";
+import { text as readText } from "node:stream/consumers";
 import { findChangeBase } from "../../shared/changeBase.ts";
 import { couldBeManifest } from "../../shared/manifest/couldBeManifest.ts";
-import { isKustomizationPath, isValuesPath } from "../documents.ts";
+import { isKustomizationPath, isValuesPath } from "../fileNames.ts";
 import type { Repository } from "./git.ts";
-import { getChangesSettings, listRepositories } from "./repositories.ts";
 
 const maxFileBytes = 4 * 1024 * 1024;
 const maxFilesRead = 2_000;
-/** Each former version costs a process. */
-const maxFormerFilesRead = 20;
+/** The former versions are read by one process for this many, whose names fit on a command line. */
+const formerFilesPerRead = 100;
+/** With these options, `git grep` looks for the files that have both keys of a manifest. */
+const typeMetaSearch = ["-z", "-I", "--fixed-strings", "--all-match", "-e", "apiVersion", "-e", "kind"];
 const dataFilePatterns = ["*.yaml", "*.yml", "*.json"];
-
-export async function hasChangedDeploymentFiles(): Promise<boolean> {
-  const chosenBase = getChangesSettings().get("base", "");
-  for (const repository of listRepositories()) if (await changesDeploymentFiles(repository, chosenBase)) return true;
-  return false;
-}
 
 /** `chosenBase` is empty if the base is to be found. */
 export async function changesDeploymentFiles(repository: Repository, chosenBase: string): Promise<boolean> {
@@ -41,16 +41,38 @@ export async function changesDeploymentFiles(repository: Repository, chosenBase:
 
   const dataNames = names.filter((name) => /\.(?:ya?ml|json)$/.test(name));
   if (dataNames.length === 0) return false;
-  for (const name of dataNames.slice(0, maxFilesRead)) if (couldBeManifest(await readSmallFile(path.join(folder, name)))) return true;
+  // Git names the files without the keys, so that its failure rules out none.
+  const ruledOutNames = new Set(
+    dataNames.length > maxFilesRead
+      ? await listNames("grep", "-L", "--untracked", "-z", "-I", "-e", "apiVersion", "--", ...dataFilePatterns)
+      : [],
+  );
+  const currentNames = dataNames.filter((name) => !ruledOutNames.has(name));
+  if (currentNames.length > maxFilesRead) return true;
+  for (const name of currentNames) if (couldBeManifest(await readStartOfFile(path.join(folder, name)))) return true;
 
   // A file that was deleted or emptied shows only in the base what it was. Values matter only if the base has something to deploy.
-  const hits = await listNames("grep", "-l", "-z", "-I", "--fixed-strings", "apiVersion", commit, "--", ...dataFilePatterns);
+  const hits = await listNames("grep", "-l", ...typeMetaSearch, commit, "--", ...dataFilePatterns);
   const changedNames = new Set(dataNames);
   const hasChangedValues = dataNames.some(isValuesPath);
   if (hasChangedValues && markerNames.length > 0) return true;
   const formerNames = hits.map((hit) => hit.slice(commit.length + 1)).filter((name) => hasChangedValues || changedNames.has(name));
-  for (const name of formerNames.slice(0, maxFormerFilesRead))
-    if (couldBeManifest((await git(["cat-file", "blob", `${commit}:./${name}`])) ?? "")) return true;
+  return formerNames.length > maxFilesRead || mayHaveHadManifest(repository, commit, formerNames);
+}
+
+async function mayHaveHadManifest({ git }: Repository, commit: string, names: readonly string[]): Promise<boolean> {
+  for (let start = 0; start < names.length; start += formerFilesPerRead) {
+    const paths = names.slice(start, start + formerFilesPerRead).map((name) => `:(literal)${name}`);
+    // The empty pattern prints each line as "NAME\0LINE". The options override what the user's configuration may add.
+    const output = await git(["grep", "-z", "--no-color", "--no-line-number", "--no-column", "-e", "", commit, "--", ...paths]);
+    if (output === undefined) return true;
+    const textsByName = new Map<string, string>();
+    for (const line of output.split("\n")) {
+      const [name = "", content = ""] = line.split("\0");
+      textsByName.set(name, `${textsByName.get(name) ?? ""}${content}\n`);
+    }
+    if ([...textsByName.values()].some(couldBeManifest)) return true;
+  }
   return false;
 }
 
@@ -63,8 +85,8 @@ function isBelowAny(name: string, folders: ReadonlySet<string>): boolean {
   return folders.has(parent) || (parent !== "." && isBelowAny(parent, folders));
 }
 
-/** Empty for a file that is missing, too large, or no regular file. */
-async function readSmallFile(file: string): Promise<string> {
+/** Empty for a file that is missing, or no regular file. */
+async function readStartOfFile(file: string): Promise<string> {
   const stats = await stat(file).catch(() => undefined);
-  return stats?.isFile() && stats.size <= maxFileBytes ? readFile(file, "utf8").catch(() => "") : "";
+  return stats?.isFile() ? readText(createReadStream(file, { end: maxFileBytes })).catch(() => "") : "";
 }

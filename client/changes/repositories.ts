@@ -2,6 +2,7 @@
 import * as vscode from "vscode";
 import { findChangeBase } from "../../shared/changeBase.ts";
 import { notify, promptToOpenSettings, promptToTrust } from "../plainText.ts";
+import { changesDeploymentFiles } from "./changedFiles.ts";
 import { findRepositories, type Repository } from "./git.ts";
 
 export function getChangesSettings(): vscode.WorkspaceConfiguration {
@@ -13,6 +14,12 @@ export function listRepositories(): readonly Repository[] {
   if (!vscode.workspace.isTrusted || getChangesSettings().get("enabled") === false) return [];
   const folders = vscode.workspace.workspaceFolders ?? [];
   return findRepositories(folders.flatMap(({ uri }) => (uri.scheme === "file" ? uri.fsPath : [])));
+}
+
+export async function hasChangedDeploymentFiles(): Promise<boolean> {
+  const chosenBase = getChangesSettings().get("base", "");
+  for (const repository of listRepositories()) if (await changesDeploymentFiles(repository, chosenBase)) return true;
+  return false;
 }
 
 /** Lists the repositories that have a commit. If there is none, it tells the user why, and offers the next step. */

@@ -1,14 +1,12 @@
 /** What the extension finds out from Git before it starts its server: the base, and whether a deployment file has changed. */
 import { rmSync } from "node:fs";
 import path from "node:path";
-import { expect, test, vi } from "vitest";
+import { expect, test } from "vitest";
 import { changesDeploymentFiles } from "../../client/changes/changedFiles.ts";
 import { findRepositories, type Repository } from "../../client/changes/git.ts";
 import { type ChangeBase, findChangeBase } from "../../shared/changeBase.ts";
 import { folderWith } from "../support/folder.ts";
 import { repositoryWith } from "../support/repository.ts";
-
-vi.mock("vscode", () => ({}));
 
 const open = (folder: string): Repository => findRepositories([folder])[0] ?? expect.unreachable("no repository");
 
@@ -81,6 +79,24 @@ test("a values file counts for nothing in a repository without manifests", async
   const { root, write } = repositoryWith({ "values.yaml": "a: 1\n" });
   write("values.yaml", "a: 2\n");
   expect(await changesDeploymentFiles(open(root), "")).toBe(false);
+});
+
+const catalogEntries = Object.fromEntries(
+  Array.from({ length: 120 }, (_, index) => [`catalog/${index}.yaml`, "apiVersion: backstage.io/v1alpha1\nkind: Component\n"]),
+);
+
+test.each([true, false])("among many deleted files that look alike, a manifest counts, and nothing else: %s", async (hasManifest) => {
+  const { root } = repositoryWith({ ...catalogEntries, ...(hasManifest && { "catalog/web.yaml": manifest }) });
+  rmSync(path.join(root, "catalog"), { recursive: true });
+  expect(await changesDeploymentFiles(open(root), "")).toBe(hasManifest);
+});
+
+test("a manifest counts behind more new files than are read, and in a file that is too large to read", async () => {
+  const { root, write } = repositoryWith({ "README.md": "" });
+  for (let index = 0; index <= 2_000; index++) write(`data/${index}.json`, "{}\n");
+  expect(await changesDeploymentFiles(open(root), "")).toBe(false);
+  write("web.yaml", `${manifest}${"# filler\n".repeat(500_000)}`);
+  expect(await changesDeploymentFiles(open(root), "")).toBe(true);
 });
 
 test("a git in the repository is never chosen", () => {
