@@ -48,6 +48,8 @@ export interface UnownedFieldsPreview extends PreviewFixesParams {
   /** The id of the unit that the preview is for, to be sent with further requests. */
   readonly unit: string;
   readonly verdict: VerdictAfterEdits;
+  /** What an apply does without the edits, as a sentence without a final period. Absent if no edit is ticked. */
+  readonly verdictNow?: string;
   /** Describes what the objects would lack on a new cluster if the selected fields were removed. */
   readonly summary: string;
   readonly fields: readonly UnownedFieldRow[];

@@ -15,7 +15,7 @@ export function hasRemovableField({ fields, resolutions }: UnownedFieldRemoval):
 }
 
 export function toUnownedFieldsAnswer(document: TextDocument, removal: UnownedFieldRemoval): UnownedFieldsAnswer {
-  const { unit, version, fields, resolutions, verdict, choices, furtherFiles = [], copies } = removal;
+  const { unit, version, fields, resolutions, verdict, verdictNow, choices, furtherFiles = [], copies } = removal;
   if (verdict === undefined || !hasRemovableField(removal)) {
     const sanitizedChoices = choices?.map((choice) => ({
       ...choice,
@@ -36,6 +36,7 @@ export function toUnownedFieldsAnswer(document: TextDocument, removal: UnownedFi
     }),
     ...(copies !== undefined && { copies }),
     verdict: { ...verdict, text: toSanitizedLine(verdict.text) },
+    ...(verdictNow !== undefined && { verdictNow: toSanitizedLine(verdictNow) }),
     summary: toSanitizedLine(summarizeEffects(removal)),
     fields: fields.map((field) => ({ ...toRow(field), cause: field.cause })),
     resolutions: resolutions.map((row) => ({ ...toRow(row), fieldId: row.fieldId, title: toSanitizedLine(row.title) })),

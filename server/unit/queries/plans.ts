@@ -3,28 +3,25 @@
  * document.
  */
 
-import { valueAt } from "../../../shared/fieldpath/value.ts";
-import { getUpToDateLiveObject } from "../../../shared/ownership/snapshot.ts";
 import type { ApplyUnit, SourceLocation } from "../../repository/deployers/applyUnit.ts";
-import { readDeployerConfig } from "../../repository/deployers/deployedBy.ts";
 import { listObjects } from "../analysis/fileObjects.ts";
 import type { UnitBuild } from "../builds/builds.ts";
 import { createSingleFileUnit, type FileUnit, isOwnUnit } from "../builds/fileUnits.ts";
 import type { LocatedObject, OpenFile } from "../openFiles/openFile.ts";
 import { assemblePlan, getPlanFileName, type PlanContext, type PlanFragment } from "../plan/fragment.ts";
 import { type LinkedObject, linkObjects } from "../plan/linkedObjects.ts";
-import { setAside } from "../plan/otherCluster.ts";
 import { createUnrenderedGap, listOmittedObjectGaps, planRenderProblems, planUnitRendering } from "../plan/planBuild.ts";
 import { planDeletions } from "../plan/planDeletions.ts";
 import { planFile } from "../plan/planFile.ts";
 import { relateObjects } from "../plan/relateObjects.ts";
-import { isDecidedByComparison, runComparedUnit, runUnit, type UnitFacts } from "../plan/runUnit.ts";
+import { runUnit } from "../plan/runUnit.ts";
 import { applyScope } from "../plan/scope.ts";
 import { summarize } from "../plan/summary.ts";
 import { toPlan } from "../plan/toPlan.ts";
 import type { DryRunReport, Gap, Plan, PlanOptions, PredictedUnit } from "../types/plan.ts";
 import type { QueryContext } from "./context.ts";
 import { isUnitSaved, listFixesInScope } from "./fixes.ts";
+import { placeAndDecide } from "./placeAndDecide.ts";
 import { addRenderedFixesToObjects } from "./renderedFixes.ts";
 import { planFileRewrites } from "./rewrites.ts";
 import { findSourceFile } from "./sourceFiles.ts";
@@ -81,26 +78,6 @@ export async function planUnit(
   const hasAllObjects = rendering !== undefined && sentCount >= rendering.objects.length;
   const { assumesHelmEnabled = false, editedHooks } = rendering ?? {};
   return placeAndDecide(context, plan, builtFile, { hasAllObjects, assumesHelmEnabled, editedHooks });
-}
-
-/** Adds the results of the target and decide stages. `appliedFile` is the build or manifest whose deployer applies the plan's unit. */
-function placeAndDecide({ sources }: QueryContext, plan: Plan, appliedFile: OpenFile | undefined, unitFacts: UnitFacts): PredictedUnit {
-  const placement = appliedFile && sources.placements.getPlacement(appliedFile);
-  if (placement?.runsHere === false) return setAside(plan, placement, true);
-  const placedPlan = placement ? { ...plan, placement } : plan;
-  if (appliedFile?.deployers.length !== 1) return placedPlan;
-  const config = readDeployerConfig(sources.live, appliedFile, appliedFile.deployers[0]);
-  const { decision, liveController } = config;
-  const deployment = { settings: { levels: appliedFile.levels, ignores: appliedFile.ignores }, liveSpec: valueAt(liveController, "spec") };
-  const unit = { ...placedPlan, deployment, ...(decision && { decision }) };
-  if (!isDecidedByComparison(appliedFile)) return unit;
-  return runComparedUnit(unit, {
-    ...unitFacts,
-    config,
-    settings: appliedFile,
-    now: sources.clock(),
-    getLiveObject: (key) => getUpToDateLiveObject(sources.live.answer(appliedFile.target, key)),
-  });
 }
 
 /** One of an open file's units, with its plan. */

@@ -37,6 +37,8 @@ export interface UnitRemoval {
   readonly files: readonly FileEdits[];
   /** Absent if the edits were not simulated. */
   readonly verdict?: VerdictAfterEdits;
+  /** See `UnownedFieldsPreview.verdictNow`. */
+  readonly verdictNow?: string;
 }
 
 /** The removal as seen from an open file. */

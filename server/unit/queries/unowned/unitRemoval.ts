@@ -10,7 +10,7 @@ import { findSourceFile } from "../sourceFiles.ts";
 import { type LineRemoval, mergeLineRemovals, planLineRemovals, unparsedMessage } from "./lineRemovals.ts";
 import { leavePendingFields } from "./pendingFields.ts";
 import { listResolutions, resolveConflicts } from "./resolutions.ts";
-import { judgeApplyAfterEdits } from "./verdict.ts";
+import { judgeApply } from "./verdict.ts";
 
 export interface UnitRemovalOptions extends Omit<RemoveUnownedFieldsOptions, "offset"> {
   /** The objects to fix. Absent: all of them. The verdict is about all of them in any case. */
@@ -27,7 +27,7 @@ export async function planUnitRemoval(scope: FixScope, options: UnitRemovalOptio
   const { resolutions, files } = await resolveConflicts(scope, offered, removal, options.ticked);
   const hasRows = removal.fields.length + resolutions.length > 0;
   const edited = { ...removal, resolutions, files };
-  return hasRows ? { ...edited, verdict: await judgeApplyAfterEdits(scope, edited) } : edited;
+  return hasRows ? { ...edited, ...(await judgeApply(scope, edited)) } : edited;
 }
 
 export interface LineRemovalInFile extends LineRemoval, FileEdits {}

@@ -75,6 +75,7 @@ test.each(["prod/kustomization.yaml", "prod/placement.yaml", "base/deployment.ya
         .sort(),
     ).toEqual(["containers[app].resources.requests.cpu", "replicas", "tolerations"]);
     expect(shown.verdict).toEqual({ outcome: "succeeds", text: "After these edits, the apply of pay/prod will succeed" });
+    expect(shown.verdictNow).toBe("Now, the apply of pay/prod fails with 3 conflicts");
     const edited = readEdited(shown);
     expect(Object.keys(edited).sort()).toEqual(["pay/prod/kustomization.yaml", "pay/prod/placement.yaml"]);
     expect(edited["pay/prod/placement.yaml"]).toContain("NoSchedule}\n      - {key: spot, operator: Exists, effect: NoSchedule}\n");
@@ -118,6 +119,36 @@ test("an object whose live state is unknown keeps the verdict from being an all-
     "two.yaml",
   );
   expect((await preview()).verdict.outcome).toBe("notChecked");
+});
+
+/** A Flux Kustomization applies cart.yaml, and has applied one more object that is no longer in its folder. */
+function withPrunedObject(kind: string, isLive: boolean): Files {
+  const metadata = { name: "shop", namespace: "flux-system" };
+  const spec = { interval: "5m", path: "./apps", prune: true, sourceRef: { kind: "GitRepository", name: "flux-system" } };
+  const kustomization = { apiVersion: "kustomize.toolkit.fluxcd.io/v1", kind: "Kustomization", metadata, spec };
+  const entries = ["shop_cart_apps_Deployment", `shop_old__${kind}`].map((id) => ({ id, v: "v1" }));
+  const labels = { "kustomize.toolkit.fluxcd.io/name": "shop", "kustomize.toolkit.fluxcd.io/namespace": "flux-system" };
+  const liveMetadata = { uid: "2", managedFields: [toEntry("kustomize-controller", "Apply", {}, { apiVersion: "v1" })] };
+  const cart = JSON.parse(printLive("cart", "shop").replace('"kubectl"', '"kustomize-controller"'));
+  const oldObject = { apiVersion: "v1", kind, metadata: { name: "old", namespace: "shop", labels, ...liveMetadata } };
+  return {
+    "cluster/shop.yaml": JSON.stringify(kustomization),
+    "apps/cart.yaml": read("plain/cart.yaml"),
+    "live/shop.json": JSON.stringify({ ...kustomization, metadata: { ...metadata, ...liveMetadata }, status: { inventory: { entries } } }),
+    "live/cart.json": JSON.stringify({ ...cart, metadata: { ...cart.metadata, labels } }),
+    ...(isLive && { "live/old.json": JSON.stringify(oldObject) }),
+  };
+}
+
+test.each([
+  ["PersistentVolumeClaim", true, "losesData", "may lose data: it deletes PersistentVolumeClaim shop/old"],
+  ["ConfigMap", true, "succeeds", "will succeed, and delete ConfigMap shop/old"],
+  ["PersistentVolumeClaim", false, "notChecked", "is not fully checked: deletions were not checked"],
+])("the verdict covers a pruned %s (read: %s)", async (kind, isLive, outcome, text) => {
+  const files = withPrunedObject(kind, isLive);
+  const { preview } = await open(files, "apps/cart.yaml");
+  expect((await preview()).verdict).toEqual({ outcome, text: expect.stringContaining(text) });
+  expect((await cli("fix --unowned -f apps --live live", { cwd: folderWith(files).root })).stderr).toContain(text);
 });
 
 test("a list that the user has changed too is merged in its own style, and the heading says that it needs force", async () => {
