@@ -1,6 +1,7 @@
 /** Makes a new list item look like the items around it: their flow or block style, their key order and their quotes. */
 import { isMap, isScalar, isSeq, Scalar } from "yaml";
 import { groupBy } from "../fieldpath/collections.ts";
+import { isList, isMap as isValueMap, type Value } from "../fieldpath/value.ts";
 import type { CollectionNode, ListNode, YamlNode } from "../yaml/node.ts";
 import { printFlowStyleYaml, printYaml, type YamlStyler } from "./printYaml.ts";
 
@@ -16,6 +17,22 @@ export function followItemsOf(text: string, list: ListNode): YamlStyler {
       for (const item of isSeq(root) ? root.items : []) restyleLike(item, neighbours, { isInFlow: list.flow, isItem: true });
     },
   };
+}
+
+/** Gives the maps in a value the key order of those at the same place in `models`, such as the default that the value overrides. */
+export function orderKeysLike(value: Value, models: readonly Value[]): Value {
+  if (isList(value)) {
+    const modelItems = models.flatMap((model) => (isList(model) ? model : [])).slice(-maxNeighbours);
+    return value.map((item) => orderKeysLike(item, modelItems));
+  }
+  if (!isValueMap(value)) return value;
+  const modelMaps = models.filter(isValueMap);
+  const order = orderKeys(
+    [...value.keys()],
+    modelMaps.map((model) => [...model.keys()]),
+  );
+  const listModels = (key: string): readonly Value[] => modelMaps.map((model) => model.get(key) ?? null);
+  return new Map([...order.keys()].map((key) => [key, orderKeysLike(value.get(key) ?? null, listModels(key))]));
 }
 
 /** The last items of the lists, the very last one first. */

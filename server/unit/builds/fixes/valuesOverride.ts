@@ -2,7 +2,8 @@
 import path from "node:path";
 import { toJsonPointer } from "../../../../shared/fieldpath/jsonPointer.ts";
 import { isList, isMap, type Value } from "../../../../shared/fieldpath/value.ts";
-import { type KeyPath, setValueInYamlText, valueAtKeyPath } from "../../../../shared/manifest/setValue.ts";
+import { orderKeysLike } from "../../../../shared/manifest/neighbourStyle.ts";
+import { type KeyPath, parseYamlDocumentAt, setValueInYamlText, valueAtKeyPath } from "../../../../shared/manifest/setValue.ts";
 import { formatCount, formatShortValue } from "../../../../shared/ownership/words.ts";
 import { fitTextIntoTitle } from "../../../checks/fixes/titles.ts";
 import type { FieldSource, RenderedObject } from "../../../repository/render/model.ts";
@@ -65,5 +66,9 @@ function toChartValueEdit(fix: RenderedObjectFix, change: ValueChange): ChartVal
   const remainingKeys = change.keys.slice(depth);
   const firstListIndexPosition = remainingKeys.findIndex((key) => typeof key === "number");
   const nestedMapKeys = firstListIndexPosition < 0 ? remainingKeys : remainingKeys.slice(0, firstListIndexPosition);
-  return { keys: [...keys, ...nestedMapKeys], value: valueAtKeyPath(newValue, nestedMapKeys) ?? null, source };
+  const [valueKeys, value] = [[...keys, ...nestedMapKeys], valueAtKeyPath(newValue, nestedMapKeys) ?? null];
+  if (!isList(value) || !source.chartValue.isChartDefault) return { keys: valueKeys, value, source };
+  // Helm's `toYaml` sorts the keys, so their order is taken from the default as it is written.
+  const defaults = parseYamlDocumentAt(fix.build.rendering.files.get(source.file) ?? "", source.value.start)?.value;
+  return { keys: valueKeys, value: orderKeysLike(value, [valueAtKeyPath(defaults, valueKeys) ?? null]), source };
 }
