@@ -1,22 +1,17 @@
-/**
- * Plans the changes in one repository as `check --changed-since` does, or as `check --base` does where the cluster shows no
- * live objects. The indexes, the renderers' caches and the predictions are kept between plans, so that an edit costs only what it reaches.
- */
-import { setImmediate } from "node:timers/promises";
 import type { ChangeBase } from "../../../shared/changeBase.ts";
 import { couldBeManifest } from "../../../shared/manifest/couldBeManifest.ts";
 import { createOwnershipService } from "../../commit/planner/ownershipService.ts";
 import { createPredictionCache } from "../../commit/planner/predictionCache.ts";
-import { openServiceWorkspaces, type WorkspaceOptions } from "../../commit/planner/workspaces.ts";
+import type { WorkspaceOptions } from "../../commit/planner/workspaces.ts";
 import { createUnknownCluster } from "../../commit/simulation/unknownCluster.ts";
 import type { Cluster } from "../../io/cluster/ports.ts";
 import { isWithin } from "../../io/files/findFiles.ts";
-import { findBaseOfRepository, listCommittedFiles } from "../../io/files/git/changeBase.ts";
-import { openRevision, type Revision } from "../../io/files/git/revision.ts";
+import type { Revision } from "../../io/files/git/revision.ts";
 import { toMountPath } from "../../io/files/mounts.ts";
 import type { ResolvedProjectConfig } from "../../io/files/projectConfig.ts";
 import { selectListedFiles } from "../../unit/plan/openChanges.ts";
 import type { OwnershipService, Plan, PlanOptions, PredictionCache } from "../../unit/types/plan.ts";
+import { type Baseline, holdsFor, listBaseInputs, openBase, openBaseline, type Reference, renderFor } from "./baseline.ts";
 import {
   describeStates,
   explainSkippedInput,
@@ -28,11 +23,10 @@ import {
   UnreadableInputError,
 } from "./changedTexts.ts";
 import { type ClusterFailures, createClusterFailures } from "./clusterFailures.ts";
-import { addSupplements, findSupplements, hasCheckedObject, isIncomplete } from "./fallback.ts";
-import { type KeptWorkspace, keepWorkspace } from "./keptWorkspace.ts";
+import { addSupplements, findSupplements, hasCheckedObject, mayHideChange } from "./fallback.ts";
 import type { ChangesQueries, Comparison } from "./model.ts";
-import { markOldProblems, withSavedObjectsOf } from "./oldProblems.ts";
-import { classifyInSlices, yieldToTyping } from "./yielding.ts";
+import { markOldProblems } from "./oldProblems.ts";
+import { analyzeInSlices, classifyInSlices, yieldToTyping } from "./yielding.ts";
 
 export interface ComparisonRequest {
   readonly options: WorkspaceOptions;
@@ -55,23 +49,6 @@ export interface ComparisonPlanner extends Pick<ChangesQueries, "planUnit"> {
   forgetPredictions(isOnlyCluster: boolean): void;
   dispose(): void;
 }
-
-/** What holds as long as the changes start from the same commit. */
-interface Baseline {
-  readonly commit: string;
-  /** The commit's inputs, and the texts of those that could be read. */
-  readonly files: ReadonlySet<string>;
-  readonly texts: TextsByPath;
-  readonly head: KeptWorkspace;
-  readonly base: KeptWorkspace;
-  /** The changed files as the head's indexes last saw them. */
-  states: TextsByPath;
-  /** What the kept renderings were made for. */
-  renderedFor?: Reference;
-}
-
-/** What the changes are compared with. */
-type Reference = "cluster" | "base";
 
 /** The state of the files that one plan is about. */
 interface Sides {
@@ -214,7 +191,7 @@ export function createComparisonPlanner(root: string): ComparisonPlanner {
     const failure = getWorst();
     const isUnseen = !hasAnswer() && !live?.plans.some(hasCheckedObject);
     const isDown = isUnseen && failure?.state !== "refused";
-    if (live !== undefined && (failure === undefined || !(isDown || live.plans.some(isIncomplete)))) return live;
+    if (live !== undefined && (failure === undefined || !(isDown || live.plans.some(mayHideChange)))) return live;
 
     if (recovery !== undefined) cleanUps.push(retry(recovery.loadCluster, recovery.onChange));
     if (live !== undefined && !sides.opened.isComplete) return live;
@@ -269,11 +246,8 @@ export function createComparisonPlanner(root: string): ComparisonPlanner {
       renderFor(sides.baseline, reference);
       const plans: Plan[] = [];
       const reuse = { cache, ...(onlyUnitId !== undefined && { onlyUnitId }) };
-      for await (const unitPlan of service.analyze(units, { ...planOptions, ...(isSimulated && readsSimulatedReleases) }, reuse)) {
-        if (!unitPlan.isUnaffected) plans.push(service.applyScope(unitPlan));
-        // Yield to the event loop, so that keystrokes are answered.
-        await setImmediate();
-      }
+      for await (const unitPlan of analyzeInSlices(service, units, { ...planOptions, ...(isSimulated && readsSimulatedReleases) }, reuse))
+        if (!unitPlan.isUnaffected) plans.push(unitPlan);
       return plans;
     }
     // The plan stops between units. A signal would also cut predictions short, which could then not be kept.
@@ -307,43 +281,6 @@ export function createComparisonPlanner(root: string): ComparisonPlanner {
       onDisk?.revision.close();
     },
   };
-}
-
-/** A rendering may hold what it looked up in the cluster, so it serves one reference only. */
-function renderFor(baseline: Baseline, reference: Reference): void {
-  if ((baseline.renderedFor ?? reference) !== reference) for (const side of [baseline.head, baseline.base]) side.forgetRenderings(true);
-  baseline.renderedFor = reference;
-}
-
-/** Opens the merge base of HEAD and the branch that it will be merged into. Undefined if the repository has no commit. */
-async function openBase(root: string, { settings, disk, catalog }: WorkspaceOptions) {
-  const gitRequest = { roots: disk.roots, env: catalog?.env ?? process.env };
-  const chosenRef = settings["changes.base"];
-  const base: ChangeBase | undefined = chosenRef === "" ? await findBaseOfRepository(root, gitRequest) : { ref: chosenRef };
-  if (base === undefined) return undefined;
-  const revision = await openRevision(root, base.ref, { ...gitRequest, isMergeBase: true });
-  return "problem" in revision ? { base, ...revision } : { base, revision };
-}
-
-/** The base is read from the working tree where that had not changed, so a file that changed during the reading spoils the baseline. */
-async function holdsFor({ commit, files, texts }: Baseline, revision: Revision, changedInputs: readonly string[]): Promise<boolean> {
-  if (commit !== revision.commit) return false;
-  const committedTexts = await readTexts(changedInputs, (file) => toMountPath(revision, file));
-  return changedInputs.every((file) => !files.has(file) || committedTexts.get(file) === texts.get(file));
-}
-
-async function listBaseInputs({ root, commit }: Revision, options: WorkspaceOptions): Promise<readonly string[]> {
-  const { roots } = options.disk;
-  const committedFiles = await listCommittedFiles(root, commit, { roots, env: options.catalog?.env ?? process.env });
-  if (committedFiles === undefined) throw new UnreadableInputError(`git could not list the files of ${commit}`);
-  return committedFiles.filter((file) => isInputIn(roots, file));
-}
-
-async function openBaseline(revision: Revision, options: WorkspaceOptions, inputFiles: readonly string[]): Promise<Baseline> {
-  const { head, openRevisionWorkspace } = openServiceWorkspaces(options);
-  const base = await keepWorkspace(withSavedObjectsOf(openRevisionWorkspace(revision), head));
-  const texts = await readTexts(inputFiles, (file) => toMountPath(revision, file));
-  return { commit: revision.commit, files: new Set(inputFiles), texts, head: await keepWorkspace(head), base, states: new Map() };
 }
 
 async function someAsync<Item>(items: readonly Item[], test: (item: Item) => Promise<boolean>): Promise<boolean> {

@@ -19,7 +19,7 @@ export function hasCheckedObject({ objects }: Plan): boolean {
 }
 
 /** Whether a failed read may have hidden something of this unit. */
-export function isIncomplete(plan: Plan): boolean {
+export function mayHideChange(plan: Plan): boolean {
   return !isForOtherCluster(plan) && (hasGap(plan) || !plan.objects.every(isChecked));
 }
 
@@ -40,7 +40,7 @@ export function findSupplements(
 
   function findSupplement(basePlan: Plan): Supplement | undefined {
     const livePlan = livePlansById.get(basePlan.unit.id);
-    if (livePlan !== undefined && !isIncomplete(livePlan)) return undefined;
+    if (livePlan !== undefined && !mayHideChange(livePlan)) return undefined;
     if (livePlan !== undefined && isUnanswered(livePlan)) return "whole";
     // A plan without a gap has looked for deletions, so it can miss the loss only of the objects that it lists as not checked.
     const listedIds = livePlan && !hasGap(livePlan) && hasCheckedObject(livePlan) ? new Set(livePlan.objects.map(identify)) : undefined;

@@ -1,7 +1,7 @@
-/** The plan of the changes shares its thread with the open files, and must let their keystrokes through. */
+/** A plan of many units shares its thread with the open files, and must let their keystrokes through. */
 import { setImmediate, setTimeout } from "node:timers/promises";
 import type { Workspace } from "../../repository/catalog/model.ts";
-import type { InputFileText } from "../../unit/types/plan.ts";
+import type { InputFileText, OwnershipService, Plan } from "../../unit/types/plan.ts";
 
 const [sliceMs, keystrokeMs] = [1, 15];
 
@@ -21,6 +21,17 @@ export function yieldToTyping({ files, catalog }: Workspace, signal: AbortSignal
       render: (unit, context) => thenYield(catalog.render(unit, context)),
     },
   };
+}
+
+/** Plans units within the user's scope, and lets the editor's requests and a cancellation through after each. */
+export async function* analyzeInSlices(
+  service: OwnershipService,
+  ...request: Parameters<OwnershipService["analyze"]>
+): AsyncIterable<Plan> {
+  for await (const plan of service.analyze(...request)) {
+    yield service.applyScope(plan);
+    await setImmediate();
+  }
 }
 
 /** Fills the caches that selecting units reads without a pause, and that each edit empties. A keystroke would wait for that. */

@@ -83,7 +83,7 @@ export function chooseUnitPlan(snapshot: PlanSnapshot, ownPlan: Plan): Plan {
   const checkedPlan = findCoveringPlan(snapshot.check.plans, ownPlan);
   if (checkedPlan === undefined || !isCheckCurrent(snapshot, checkedPlan) || knowsOfFailure(ownPlan, checkedPlan)) return ownPlan;
   // Only an open file follows the cluster, so the check counts where that file lacks something.
-  return isIncomplete(ownPlan) || dependsOnOtherUnits(checkedPlan, ownPlan, snapshot.check.plans) ? checkedPlan : ownPlan;
+  return lacksObjects(ownPlan) || dependsOnOtherUnits(checkedPlan, ownPlan, snapshot.check.plans) ? checkedPlan : ownPlan;
 }
 
 /** Lists the plans of Check Workspace that stand in place of an open file's own. */
@@ -167,7 +167,7 @@ export function addOwnFailures({ changes }: PlanSnapshot, ownPlans: readonly Pla
 }
 
 /** The editor reads only some live objects of a large or hidden file, and does not render the units that a file merely declares. */
-function isIncomplete({ objects }: Plan): boolean {
+function lacksObjects({ objects }: Plan): boolean {
   return objects.length === 0 || objects.some(({ live }) => live?.state === "pending");
 }
 

@@ -1,11 +1,11 @@
 /** Runs Check Workspace, and runs it again when its files change. */
 
-import { setImmediate } from "node:timers/promises";
 import { createPredictionCache } from "../../commit/planner/predictionCache.ts";
 import { getErrorCode } from "../../io/files/regularFile.ts";
 import { createFilesUnit } from "../../repository/deployers/applyUnit.ts";
 import { assemblePlan } from "../../unit/plan/fragment.ts";
 import type { InputFileText, OwnershipService, Plan, PlanOptions, PredictionCache } from "../../unit/types/plan.ts";
+import { analyzeInSlices } from "../background/yielding.ts";
 import type { CheckResult } from "./model.ts";
 import { listPlansOfFile } from "./standing.ts";
 
@@ -65,11 +65,7 @@ export function createWorkspaceCheck({ createService, readText, onChange }: Chec
     if (texts.length === 0) return;
     const service = createService();
     try {
-      for await (const plan of service.analyze(await service.findUnits(texts, { whole: true }), options, reuse)) {
-        yield service.applyScope(plan);
-        // Yield to the event loop, so that cancellation and the editor's other requests are handled.
-        await setImmediate();
-      }
+      yield* analyzeInSlices(service, await service.findUnits(texts, { whole: true }), options, reuse);
     } finally {
       service.dispose();
     }

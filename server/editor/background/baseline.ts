@@ -1,0 +1,65 @@
+/** Opens the commit that the user's changes start from, with the workspaces that are kept for as long as it stays the same. */
+import type { ChangeBase } from "../../../shared/changeBase.ts";
+import { openServiceWorkspaces, type WorkspaceOptions } from "../../commit/planner/workspaces.ts";
+import { findBaseOfRepository, listCommittedFiles } from "../../io/files/git/changeBase.ts";
+import { openRevision, type Revision } from "../../io/files/git/revision.ts";
+import { toMountPath } from "../../io/files/mounts.ts";
+import { isInputIn, readTexts, type TextsByPath, UnreadableInputError } from "./changedTexts.ts";
+import { type KeptWorkspace, keepWorkspace } from "./keptWorkspace.ts";
+import { withSavedObjectsOf } from "./oldProblems.ts";
+
+/** What holds as long as the changes start from the same commit. */
+export interface Baseline {
+  readonly commit: string;
+  /** The commit's inputs, and the texts of those that could be read. */
+  readonly files: ReadonlySet<string>;
+  readonly texts: TextsByPath;
+  readonly head: KeptWorkspace;
+  readonly base: KeptWorkspace;
+  /** The changed files as the head's indexes last saw them. */
+  states: TextsByPath;
+  /** What the kept renderings were made for. */
+  renderedFor?: Reference;
+}
+
+/** What the changes are compared with. */
+export type Reference = "cluster" | "base";
+
+/** A rendering may hold what it looked up in the cluster, so it serves one reference only. */
+export function renderFor(baseline: Baseline, reference: Reference): void {
+  if ((baseline.renderedFor ?? reference) !== reference) for (const side of [baseline.head, baseline.base]) side.forgetRenderings(true);
+  baseline.renderedFor = reference;
+}
+
+type OpenedBase = { readonly base: ChangeBase } & ({ readonly revision: Revision } | { readonly problem: string });
+
+/** Opens the merge base of HEAD and the branch that it will be merged into. Undefined if the repository has no commit. */
+export async function openBase(root: string, { settings, disk, catalog }: WorkspaceOptions): Promise<OpenedBase | undefined> {
+  const gitRequest = { roots: disk.roots, env: catalog?.env ?? process.env };
+  const chosenRef = settings["changes.base"];
+  const base: ChangeBase | undefined = chosenRef === "" ? await findBaseOfRepository(root, gitRequest) : { ref: chosenRef };
+  if (base === undefined) return undefined;
+  const revision = await openRevision(root, base.ref, { ...gitRequest, isMergeBase: true });
+  return "problem" in revision ? { base, ...revision } : { base, revision };
+}
+
+/** The base is read from the working tree where that had not changed, so a file that changed during the reading spoils the baseline. */
+export async function holdsFor({ commit, files, texts }: Baseline, revision: Revision, changedInputs: readonly string[]): Promise<boolean> {
+  if (commit !== revision.commit) return false;
+  const committedTexts = await readTexts(changedInputs, (file) => toMountPath(revision, file));
+  return changedInputs.every((file) => !files.has(file) || committedTexts.get(file) === texts.get(file));
+}
+
+export async function listBaseInputs({ root, commit }: Revision, options: WorkspaceOptions): Promise<readonly string[]> {
+  const { roots } = options.disk;
+  const committedFiles = await listCommittedFiles(root, commit, { roots, env: options.catalog?.env ?? process.env });
+  if (committedFiles === undefined) throw new UnreadableInputError(`git could not list the files of ${commit}`);
+  return committedFiles.filter((file) => isInputIn(roots, file));
+}
+
+export async function openBaseline(revision: Revision, options: WorkspaceOptions, inputFiles: readonly string[]): Promise<Baseline> {
+  const { head, openRevisionWorkspace } = openServiceWorkspaces(options);
+  const base = await keepWorkspace(withSavedObjectsOf(openRevisionWorkspace(revision), head));
+  const texts = await readTexts(inputFiles, (file) => toMountPath(revision, file));
+  return { commit: revision.commit, files: new Set(inputFiles), texts, head: await keepWorkspace(head), base, states: new Map() };
+}
