@@ -28,7 +28,11 @@ export function openSession(options: EditorOptions): Session {
       trusted: files.getWorkspaceScope().trusted,
       roots: files.getWorkspaceScope().repositoryRoots,
     }),
-    onChange: () => session.filesChanged(),
+    onChange() {
+      session.filesChanged();
+      // No file of the workspace tells which of the checked units lacked the download.
+      session.store?.check.invalidate();
+    },
     onConsentNeeded: (host) => options.onHostNeeded?.(host),
   });
   const { env, backgroundResolver, blockingResolver } = sources;
