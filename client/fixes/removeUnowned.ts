@@ -16,7 +16,7 @@ import { getParamsAtCursor } from "../documents.ts";
 import type { FeatureHost } from "../feature.ts";
 import { escapeUiText, notify, promptToOpenManifest } from "../plainText.ts";
 import { type FixPreview, registerFixPreviews } from "./fixPreview.ts";
-import { buildFieldItems, listTickedIds, type UnownedFieldItem } from "./unownedTree.ts";
+import { buildFieldItems, listTickedIds, type UnownedFieldItem, updateItems } from "./unownedTree.ts";
 
 const viewId = "fieldOwnership.unownedFields";
 /** package.json shows the view while this context key is set. */
@@ -38,7 +38,7 @@ interface FieldRemovalSelection {
 
 export function registerFixCommands(host: FeatureHost): void {
   const openPreview = registerFixPreviews(host);
-  const treeChangeEmitter = host.register(new vscode.EventEmitter<void>());
+  const treeChangeEmitter = host.register(new vscode.EventEmitter<UnownedFieldItem[] | undefined>());
   let items: readonly UnownedFieldItem[] = [];
   let selection: FieldRemovalSelection | undefined;
   const view = vscode.window.createTreeView<UnownedFieldItem>(viewId, {
@@ -51,13 +51,17 @@ export function registerFixCommands(host: FeatureHost): void {
   });
 
   function showFields(answer: UnownedFieldsPreview): void {
-    const { verdict, summary, resolutions } = answer;
+    const { verdict, verdictNow, summary, resolutions } = answer;
     const resolvedIds = new Set(resolutions.flatMap(({ state, fieldId }) => (state === "ticked" ? fieldId : [])));
     const hasOpenChoice = resolutions.some(({ state, fieldId }) => state === "unticked" && !resolvedIds.has(fieldId));
     const hint = verdict.outcome === "fails" && hasOpenChoice ? " Tick a row for each conflict." : "";
-    items = buildFieldItems(answer);
-    view.message = escapeUiText(`${symbolsByOutcome[verdict.outcome]} ${verdict.text}.${hint} ${summary}`);
-    treeChangeEmitter.fire();
+    const now = verdictNow === undefined ? "" : `${verdictNow}. `;
+    view.message = escapeUiText(`${now}${symbolsByOutcome[verdict.outcome]} ${verdict.text}.${hint} ${summary}`);
+    // VS Code drops a click while it reloads the whole tree, so only the rows that differ are reloaded if possible.
+    const newItems = buildFieldItems(answer);
+    const changedItems = updateItems(items, newItems);
+    if (changedItems === undefined) items = newItems;
+    if (changedItems?.length !== 0) treeChangeEmitter.fire(changedItems);
   }
 
   async function askForUnit(scope: UnownedFieldsScope, choices: readonly UnitChoice[]): Promise<void> {
@@ -80,6 +84,7 @@ export function registerFixCommands(host: FeatureHost): void {
     const preview = await openPreview(answer, endFieldSelection);
     if (preview === undefined) return;
     selection = { scope: { ...scope, unit: answer.unit }, preview, checkedFieldIds: new Set(listTickedIds(answer)), changeCount: 0 };
+    items = [];
     showFields(answer);
     await vscode.commands.executeCommand("setContext", contextKey, true);
     await vscode.commands.executeCommand(`${viewId}.focus`);
@@ -96,7 +101,9 @@ export function registerFixCommands(host: FeatureHost): void {
     if (selection === undefined) return;
     const current = selection;
     const { scope, checkedFieldIds, preview } = current;
-    for (const [{ fieldIds, excludedIds = [] }, state] of event.items) {
+    for (const [item, state] of event.items) {
+      const { fieldIds, excludedIds = [] } = item;
+      item.checkboxState = state;
       const isChecked = state === vscode.TreeItemCheckboxState.Checked;
       for (const id of fieldIds) checkedFieldIds[isChecked ? "add" : "delete"](id);
       for (const id of isChecked ? excludedIds : []) checkedFieldIds.delete(id);

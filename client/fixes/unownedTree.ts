@@ -61,6 +61,20 @@ export function buildFieldItems({ fields, resolutions }: UnownedFieldsPreview): 
   return [...[...fieldIds].flatMap(listAlternatives), ...groupItems];
 }
 
+/** Makes the shown items equal to the new ones, and returns those that changed. Undefined if rows come, go or move. */
+export function updateItems(items: readonly UnownedFieldItem[], newItems: readonly UnownedFieldItem[]): UnownedFieldItem[] | undefined {
+  const flatten = (roots: readonly UnownedFieldItem[]): readonly UnownedFieldItem[] => roots.flatMap((item) => [item, ...item.children]);
+  const [rows, newRows] = [flatten(items), flatten(newItems)];
+  const describePlace = ({ id, checkboxState }: UnownedFieldItem): string => `${id} ${checkboxState === undefined}`;
+  if (rows.map(describePlace).join("\n") !== newRows.map(describePlace).join("\n")) return undefined;
+  const changedRows: UnownedFieldItem[] = [];
+  for (const [index, row] of rows.entries()) {
+    const newRow = { ...newRows[index], children: row.children };
+    if (JSON.stringify(row) !== JSON.stringify(newRow)) changedRows.push(Object.assign(row, newRow));
+  }
+  return changedRows;
+}
+
 function toCheckboxState(fields: readonly Row[]): vscode.TreeItemCheckboxState {
   return fields.some(({ state }) => state === "ticked") ? vscode.TreeItemCheckboxState.Checked : vscode.TreeItemCheckboxState.Unchecked;
 }

@@ -81,7 +81,7 @@ export function removeUnownedSteps(cluster: ClusterClient): Readonly<Record<stri
       await click(`${fieldRow}:has-text("Remove containers[app].resources.limits.memory") .monaco-checkbox`, "");
       await shows(".part.panel .message", "and containers[app].resources.limits.memory");
       await eventually("a diff without the limit", () => previewedText()?.endsWith("--log=info]\n"));
-      await click(".part.panel .action-label", "Cancel");
+      await click(".part.panel .monaco-link", "Cancel");
       await hides(fieldRow, "limits.memory");
       assert.equal(document.getText(), manifest);
     },
@@ -102,15 +102,10 @@ export function removeUnownedSteps(cluster: ClusterClient): Readonly<Record<stri
       const liveValueCheckbox = `${fieldRow}:has-text("Use the live value of tolerations") .monaco-checkbox`;
       await click(liveValueCheckbox, "");
       await shows(".part.panel .message", "will still fail with 1 conflict: tolerations");
-      // VS Code reloads the rows after the heading, without a sign, and drops a click meanwhile. So the ticks are restored by a new start.
-      await click(".part.panel .action-label", "Cancel");
-      await hides(fieldRow, "tolerations");
-      await hides(".tab", "Remove fields");
-      await open("pay/base/deployment.yaml");
-      await vscode.commands.executeCommand("fieldOwnership.removeUnownedFields");
+      await click(liveValueCheckbox, "");
       await shows(".part.panel .message", "will succeed");
       await shows(fieldRow, "tolerations");
-      await click(".part.panel .action-label", "Write Ticked Edits");
+      await click(".part.panel .monaco-button", "Write Ticked Edits");
       await hides(fieldRow, "tolerations");
       await eventually("an apply that works", async () => void (await applyOverlay()));
       await hides(".tab", "Remove fields");

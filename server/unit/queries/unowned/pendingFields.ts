@@ -53,7 +53,7 @@ export async function leavePendingFields(
     rowsById.set(row.id, {
       ...row,
       state: isTicked ? "ticked" : "unticked",
-      reason: [knownReason, `to leave it, ${instruction}`, drawback].filter(Boolean).join("; "),
+      reason: [knownReason, drawback, `edit: ${instruction}`].filter(Boolean).join("; "),
       instruction,
       command,
       lack: keepsField ? undefined : row.lack,

@@ -18,7 +18,7 @@ export function listOverlayEdits(field: RenderedField): readonly CandidateEdit[]
       .sort()
       .join(" and ");
     const titles = isPatch ? [`Remove ${name} in ${formatShortOverlayName(unit)} only`] : [`Remove ${name} from ${fileNames}`];
-    const instruction = isPatch ? `patch it out in ${fileNames}` : `remove it from ${fileNames}`;
+    const instruction = isPatch ? `remove it with a patch in ${fileNames}` : `remove it from ${fileNames}`;
     return [{ titles: [...titles, `Remove ${name}`], instruction, texts }];
   };
   const edits = [
