@@ -3,6 +3,7 @@ import * as vscode from "vscode";
 import { connectCommand, refreshCommand } from "../../shared/messages.ts";
 import { previewApplyCommand } from "../../shared/protocol/preview.ts";
 import { type ChangesTree, changesTreeRequest, type OwnershipTreeNode, showChangesCommand } from "../../shared/protocol/units.ts";
+import { chooseBaseCommand } from "../changes/chooseBase.ts";
 import { requireRepositories } from "../changes/repositories.ts";
 import { debounce } from "../debounce.ts";
 import type { FeatureHost } from "../feature.ts";
@@ -63,7 +64,7 @@ async function runNode({ runs, target, source }: OwnershipTreeNode): Promise<unk
   if (runs === "preview") return executeCommand(previewApplyCommand, target);
   if (runs === "download") return executeCommand(allowFetchingCommand);
   if (runs === "refresh") return executeCommand(refreshCommand);
-  if (runs === "chooseBase") return executeCommand("fieldOwnership.chooseBase");
+  if (runs === "chooseBase") return executeCommand(chooseBaseCommand);
   if (runs === "checkWorkspace") return executeCommand("fieldOwnership.checkWorkspace");
   if (source === undefined) return executeCommand(connectCommand);
   // The file decides which cluster is meant, and the server knows only open files.

@@ -44,7 +44,7 @@ const namesByFolder: Readonly<Record<string, string>> = {
   "repository/render/helm": "disablingValue hooks lookups release sharedRuns values",
   "repository/render/kustomize": "sharedOutputs",
 
-  "unit/analysis": "analysis commandFixes fileFixes fileObjects",
+  "unit/analysis": "analysis commandFixes fileFixes fileObjects locations",
   "unit/builds": "buildFailures builds chartCrds clusterEvidence fileUnits sourceHover sourceLocations unitFindings",
   "unit/liveState": "chartTargets dumps environment liveAnswers releases",
   "unit/openFiles": "documentCache openFile targets unfinished",

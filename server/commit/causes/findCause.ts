@@ -33,8 +33,14 @@ export interface ChangeSinceBase extends Sides {
   findFormerUnit(unit: ApplyUnit): ApplyUnit | undefined;
 }
 
-/** `note` says what the line no longer shows. */
-export type Cause = SourceLocation & { readonly note?: string | undefined; readonly mayBeSecret?: boolean; readonly edit?: Edit };
+export interface Cause extends SourceLocation {
+  /** Says what the line no longer shows. */
+  readonly note?: string | undefined;
+  /** Names what was removed next to the line. */
+  readonly removed?: string | undefined;
+  readonly mayBeSecret?: boolean;
+  readonly edit?: Edit;
+}
 
 export type CauseFinder = (finding: PlanFinding, planned: PlannedObject | undefined) => Cause | undefined;
 
@@ -79,9 +85,11 @@ export async function createCauseFinder(
     if (edit === undefined) return undefined;
     const { file, range, keys, before, after } = edit;
     const isRemoval = before !== undefined && after === undefined;
-    const note = isRemoval ? `${keys.length === 0 ? "a document" : "an entry"} was removed here` : undefined;
+    const removed = isRemoval ? nameRemovedEntry(edit) : undefined;
+    const note = removed && `${removed} was removed next to this line`;
     const isIdentity = !isRemoval && /^(?:name|namespace|path|releaseName|targetNamespace)$/.test(keys.at(-1) ?? "");
-    if (range !== undefined) return { file, range, note, edit, mayBeSecret: !isIdentity || keys.some((key) => /values|helm/.test(key)) };
+    const mayBeSecret = !isIdentity || keys.some((key) => /values|helm/.test(key));
+    if (range !== undefined) return { file, range, note, removed, edit, mayBeSecret };
     if (!isDeleted(file)) return undefined;
     const referrer = findHeaviest(allEdits, (other) => Number(other.range !== undefined && dropsPath(other, file, repositoryRoot)));
     return toCause(referrer);
@@ -146,6 +154,13 @@ export async function createCauseFinder(
     causesByDeletedObject.set(id, cause);
     return cause;
   };
+}
+
+/** Only a path that a kustomization lists is named. Any other value, and a URL, may hold a secret. */
+function nameRemovedEntry({ keys, before }: Edit): string {
+  if (keys.length === 0) return "a document";
+  const isListed = keys.length === 1 && ["resources", "components", "bases"].includes(keys[0] ?? "");
+  return isListed && typeof before === "string" && /^[\w./-]{1,60}$/.test(before) ? before : "an entry";
 }
 
 export function isAt(location: SourceLocation, file: string, range: Range | undefined): boolean {

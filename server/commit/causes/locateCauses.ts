@@ -62,7 +62,7 @@ export function createCauseLocator(
     for (const planned of [undefined, ...run.objects])
       for (const finding of (planned ?? run).findings.filter(losesData)) {
         const cause = hasCause(finding) ? findCause(finding, planned) : undefined;
-        remediesByFinding.set(finding, await findRemediesOf(run, finding, planned, cause));
+        remediesByFinding.set(finding, { ...(await findRemediesOf(run, finding, planned, cause)), removed: cause?.removed });
       }
     return remediesByFinding;
   }

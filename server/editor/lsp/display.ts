@@ -19,8 +19,9 @@ import { describeUnexpectedError } from "../../repository/render/refusals.ts";
 import type { FileFinding } from "../../unit/types/findings.ts";
 import type { Session } from "../session/model.ts";
 import type { ClientAbilities } from "./abilities.ts";
+import { toCodeLenses } from "./codeLenses.ts";
 import { createConnectionLog } from "./log.ts";
-import { diagnosticSource, toCodeLens, toDiagnostic, toRulesFileDiagnostic } from "./protocol.ts";
+import { diagnosticSource, toDiagnostic, toRulesFileDiagnostic } from "./protocol.ts";
 
 export interface EditorResultPublisher {
   show(session: Session, uri: string): Promise<void>;
@@ -78,7 +79,7 @@ export function createEditorResultPublisher(
       .getLenses(uri)
       .catch((error: unknown) => [{ range: { start: 0, end: 0 }, title: reportCrash(error), opens: "menu" } as const]);
     const document = documents.get(uri);
-    return document === undefined ? [] : lenses.map((lens) => toCodeLens(document, lens));
+    return document === undefined ? [] : lenses.flatMap((lens) => toCodeLenses(document, lens));
   }
 
   async function pushDiagnostics(session: Session, uri: string): Promise<void> {

@@ -1,10 +1,9 @@
-/** Converts findings, fixes and lenses to LSP types, and LSP requests to ours, including offsets to and from line and UTF-16 column. */
+/** Converts findings and fixes to LSP types, and LSP requests to ours, including offsets to and from line and UTF-16 column. */
 
 import { pathToFileURL } from "node:url";
 import {
   type CodeAction,
   CodeActionKind,
-  type CodeLens,
   type CreateFile,
   type Diagnostic,
   DiagnosticSeverity,
@@ -27,16 +26,14 @@ import {
   type ProjectConfigEditsParams,
   type ProjectConfigEditsResponse,
   previewFixesCommand,
-  showStatusMenuCommand,
 } from "../../../shared/messages.ts";
 import type { Severity } from "../../../shared/ownership/finding.ts";
 import { toSanitizedLine } from "../../../shared/ownership/words.ts";
-import { type PreviewTarget, previewApplyCommand } from "../../../shared/protocol/preview.ts";
 import { buildWriteDiff } from "../../checks/printers/explainWrite.ts";
-import { getViewObjectId, toLineRange } from "../../unit/plan/viewIds.ts";
+import { toLineRange } from "../../unit/plan/viewIds.ts";
 import type { FileFinding, FileFix, FileOperation } from "../../unit/types/findings.ts";
 import type { DryRunReport } from "../../unit/types/plan.ts";
-import type { DryRunProposal, ExplainedWrite, LocatedLens } from "../../unit/types/session.ts";
+import type { DryRunProposal, ExplainedWrite } from "../../unit/types/session.ts";
 import type { ClientAbilities } from "./abilities.ts";
 
 export function toProtocolRange(document: TextDocument, { start, end }: Range): ProtocolRange {
@@ -198,21 +195,6 @@ export function toEditedDocument({ uri, path, text }: NonNullable<FileFix["other
 }
 
 /** Places a lens on the object's first line, with a command that our extension implements. */
-export function toCodeLens(document: TextDocument, { range, title, opens, unit, object }: LocatedLens): CodeLens {
-  const position = document.positionAt(range.start);
-  const { uri } = document;
-  const target: PreviewTarget = { uri, ...(unit !== undefined && { unit }), ...(object && { object: getViewObjectId(object) }) };
-  const lensCommand =
-    opens === "preview"
-      ? { command: previewApplyCommand, tooltip: "Preview the apply", arguments: [target] }
-      : { command: showStatusMenuCommand, arguments: [{ uri, position }] };
-  // VS Code renders `$(name)` in a title as an icon, so break the sequence with a hair space.
-  return {
-    range: { start: position, end: position },
-    command: { title: toSanitizedLine(title).replaceAll("$(", () => "$\u200a("), ...lensCommand },
-  };
-}
-
 /** Computes edits to the `.field-ownership.yaml` text that the client sent. */
 export function toRulesFileEdits({ text, path, chosen }: ProjectConfigEditsParams): ProjectConfigEditsResponse {
   const document = TextDocument.create("", "yaml", 0, text);

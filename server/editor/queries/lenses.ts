@@ -8,6 +8,7 @@ import { shiftRange } from "../../../shared/manifest/model.ts";
 import { formatCount } from "../../../shared/ownership/words.ts";
 import { startsNothing } from "../../repository/deployers/deployer.ts";
 import { getToolProfile } from "../../repository/deployers/tools.ts";
+import { listObjects } from "../../unit/analysis/fileObjects.ts";
 import { isOwnUnit } from "../../unit/builds/fileUnits.ts";
 import { listDocumentsFromFile, mapLensesToSourceFile } from "../../unit/builds/sourceLocations.ts";
 import { findDocumentAt, type OpenFile } from "../../unit/openFiles/openFile.ts";
@@ -18,6 +19,7 @@ import type { QueryContext } from "../../unit/queries/context.ts";
 import { outlineFileUnits, type PlannedFileUnit } from "../../unit/queries/plans.ts";
 import type { Plan, PlanAction, PlannedObject } from "../../unit/types/plan.ts";
 import type { LocatedLens } from "../../unit/types/session.ts";
+import { listConflictSteps } from "./conflictSteps.ts";
 
 /** What one unit says about an object. `outcome` decides which verdict leads the object's lens. */
 interface Verdict extends LocatedLens {
@@ -29,13 +31,28 @@ const maxVerdictsPerLens = 2;
 
 export function listLenses(context: QueryContext, file: OpenFile): readonly LocatedLens[] {
   const units = outlineFileUnits(context, file);
-  const unitLenses = units.flatMap((unit) => createUnitLens(file, unit, units) ?? []);
+  const unitLenses = units.flatMap((unit) => addUnitSteps(context, file, unit, createUnitLens(file, unit, units)));
   const getRank = ({ plan }: PlannedFileUnit): number => rankByUrgency(summarize([plan]).outcome);
   const ownUnits = units.filter(isOwnUnit).sort((a, b) => getRank(a) - getRank(b));
   const objectLenses = ownUnits.flatMap((unit) => listObjectLenses(context, file, unit, units, unitLenses.length > 0));
   if (unitLenses.length + objectLenses.length > 0) return joinVerdicts(file, objectLenses, unitLenses);
   // A patch or a generator's input has no object to put a lens on.
-  return units.flatMap(({ plan, build, relation }) => (relation === "applies" && build && !build.release && createPreviewLens(plan)) || []);
+  const overlays = units.filter(({ build, relation }) => relation === "applies" && build && !build.release);
+  return overlays.flatMap((unit) => addUnitSteps(context, file, unit, createPreviewLens(unit.plan)));
+}
+
+/** Adds the next steps for the conflicts of a unit to its lens, if it has one. */
+function addUnitSteps<Lens extends LocatedLens>(
+  { analysis }: QueryContext,
+  file: OpenFile,
+  { plan, build }: PlannedFileUnit,
+  lens: Lens | undefined,
+): readonly Lens[] {
+  if (lens === undefined) return [];
+  const failingKeys = new Set(plan.objects.flatMap(({ action, object }) => (action === "fail" ? object : [])));
+  if (build === undefined || failingKeys.size === 0) return [lens];
+  const failingObjects = listObjects(analysis, build.file).filter(({ summary }) => failingKeys.has(summary.key));
+  return [{ ...lens, steps: listConflictSteps(analysis, file, build, failingObjects) }];
 }
 
 /** Gives each object one lens, for its own verdicts and those of the units that it declares. A click opens the most urgent. */
@@ -113,7 +130,7 @@ function hasLiveState({ live }: PlannedObject): boolean {
 const lastLensesByFile = new WeakMap<OpenFile, readonly (readonly Verdict[])[]>();
 
 function listObjectLenses(
-  { verifications, sources }: QueryContext,
+  { analysis, verifications, sources }: QueryContext,
   file: OpenFile,
   { plan, build }: PlannedFileUnit,
   units: readonly PlannedFileUnit[],
@@ -148,6 +165,7 @@ function listObjectLenses(
       title: [describeObjectVerdict(planned, plans, getUnitName(plan)), verifications.describeResult(object) ?? []].flat().join(" · "),
       opens: planned.notChecked === undefined ? "preview" : "menu",
       ...(build && { unit: build.unit.id }),
+      ...(planned.action === "fail" && { steps: listConflictSteps(analysis, file, build, [object]) }),
     };
   }
 

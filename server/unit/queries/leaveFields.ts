@@ -27,7 +27,7 @@ import type { LocatedHover } from "../types/session.ts";
 import type { FileEdits } from "../types/unowned.ts";
 import type { QueryContext } from "./context.ts";
 
-/** The text of the hover link. The fix's title is not known without rendering, so a click finds the fix by this text. */
+/** The fix's title is not known without rendering, so a click on its hover link finds it by this text. */
 const leaveFieldLink = "Leave it to its owner";
 export const leaveFieldId = "leave-field";
 /** The number of fields that one request searches edits for. */
@@ -59,11 +59,15 @@ export type NewEntry = Omit<MenuEntry, "edits"> & Pick<FileFix, "title" | "link"
 
 /** The hover link for a range whose fixes do not remove the field. A link cannot copy a command, so only server-side apply has one. */
 export function listLeaveLinks(scope: FixScope, range: Range, fixes: readonly FileFix[]): LocatedHover["fixes"] {
-  const isOffered = listFindingsWithSnapshots(scope, range).some(
-    ({ finding, snapshot }) =>
-      snapshot.applier.decided && snapshot.applier.with === "server-side" && findLeavableField(snapshot, finding)?.isCertain,
-  );
-  return isOffered && !hasSufficientRemoval(scope.build, fixes) ? [{ title: leaveFieldLink, link: leaveFieldLink }] : [];
+  if (hasSufficientRemoval(scope.build, fixes)) return [];
+  for (const { finding, snapshot } of listFindingsWithSnapshots(scope, range)) {
+    const field = snapshot.applier.decided && snapshot.applier.with === "server-side" ? findLeavableField(snapshot, finding) : undefined;
+    if (!field?.isCertain) continue;
+    // The link repeats the words of the advice above it.
+    const isRemoval = finding.removalResult !== undefined && !needsIgnoreRule(snapshot, field.conflict);
+    return [{ title: leaveFieldLink, link: isRemoval ? "Remove the field" : leaveFieldLink }];
+  }
+  return [];
 }
 
 /** The findings in a range of a file that is rendered, or that a deployer applies. */

@@ -19,6 +19,8 @@ export interface LossRemedies {
   /** Reverts the edit that causes the loss. Findings with the same cause share this function. */
   readonly undo: FixStep | undefined;
   readonly keep: KeepRemedy | undefined;
+  /** What the causing edit removed, if it is a removal: "claim.yaml", "an entry" or "a document". */
+  readonly removed?: string | undefined;
 }
 
 /** Keeps the data of all objects that one finding loses. */

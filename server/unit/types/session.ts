@@ -215,7 +215,17 @@ export interface LocatedLens {
   readonly isFailure?: true;
   /** What a click on the lens opens. */
   readonly opens: "preview" | "menu";
+  /** What the user can do about the verdict. Each is a lens of its own beside it. */
+  readonly steps?: readonly LensStep[];
 }
+
+export type LensStep = { readonly title: string } & (
+  | { readonly runs: "menu" }
+  /** Without the ID of a unit, it covers the lens's object. */
+  | { readonly runs: "removeUnowned"; readonly unit?: string }
+  /** The quick fix with this title at this offset. */
+  | { readonly runs: "quickFix"; readonly fixTitle: string; readonly offset: number }
+);
 
 /** A write request that the user wants explained. */
 export interface UserWriteRequest extends Omit<WriteRequest, "body"> {

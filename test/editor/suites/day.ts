@@ -20,7 +20,7 @@ import {
   writeFile,
 } from "./editor.ts";
 import { click, hides, picture, press, serverLeaves, serverReturns, shows, statusBar, textsOf } from "./page.ts";
-import { lens } from "./preview.ts";
+import { clickLens, lens } from "./preview.ts";
 import { eventually, suite } from "./suite.ts";
 
 const { executeCommand } = vscode.commands;
@@ -63,9 +63,15 @@ interface Job {
   readonly name: string;
   /** The file and the text that set `replicas`. */
   readonly replicasAt: readonly [file: string, text: string];
-  /** The file in which the command is run. */
+  /** The file from which the edits are written. If it is another one, the command is run there. */
   readonly fixedFrom: string;
   readonly deployCommand: string;
+}
+
+async function showsAllEdits(): Promise<void> {
+  await shows(heading, "fails with 3 conflicts");
+  await shows(heading, "will succeed");
+  for (const field of ["replicas", "cpu", "tolerations"]) await shows(".part.panel .monaco-list-row", field);
 }
 
 async function hoverFixAndApply({ name, replicasAt: [file, text], fixedFrom, deployCommand }: Job): Promise<void> {
@@ -77,17 +83,23 @@ async function hoverFixAndApply({ name, replicasAt: [file, text], fixedFrom, dep
   await press("Escape");
   await assert.rejects(runInShell(deployCommand), /3 conflicts/);
 
-  await open(fixedFrom);
-  await executeCommand("fieldOwnership.removeUnownedFields");
-  await shows(heading, "will succeed");
-  for (const field of ["replicas", "cpu", "tolerations"]) await shows(".part.panel .monaco-list-row", field);
+  await clickLens("Fix: Remove fields I don't own");
+  await showsAllEdits();
+  if (fixedFrom !== file) {
+    await click(".part.panel .monaco-link", "Cancel");
+    await hides(heading, "will succeed");
+    await hides(".tab", "Remove fields");
+    await open(fixedFrom);
+    await executeCommand("fieldOwnership.removeUnownedFields");
+    await showsAllEdits();
+  }
   await shows(".editor.modified .view-line", "spot");
   await picture(`day-${name}-remove`);
   for (const [uri] of vscode.languages.getDiagnostics()) {
     const conflicts = listConflicts(vscode.workspace.asRelativePath(uri));
     assert.deepEqual(conflicts, [...new Set(conflicts)]);
   }
-  await click(".part.panel .action-label", "Write Ticked Edits");
+  await click(".part.panel .monaco-button", "Write Ticked Edits");
   await hides(heading, "will succeed");
   await vscode.workspace.saveAll();
   await showsStatus(/no change/);
@@ -144,6 +156,7 @@ export const run: () => Promise<void> = suite({
     await shows(".sidebar .message", "since origin/develop");
     await shows(treeRow, "Data loss: claim forum/uploads");
     await shows(lens, "Data loss: claim forum/uploads");
+    await shows(lens, "Fix: Undo this change (line 16)");
     await settle(document);
     await picture("day-pushed-branch");
     git("switch", "--quiet", "develop");
@@ -157,7 +170,7 @@ export const run: () => Promise<void> = suite({
     await agreeToConnect("admin");
     await showsStatus(/1 apply conflict/);
     await chooseQuickFix(document, "ingress", "Use the live value of ingress", "day-old-conflict");
-    await shows(treeRow, "3 problems were already there");
+    await shows(treeRow, "3 old problems in cart.yaml");
     await showsStatus(/no change/);
     await hides(badge, "");
     await settle(document);
@@ -167,6 +180,7 @@ export const run: () => Promise<void> = suite({
   "merged items follow the style of their neighbours": async () => {
     const policy = await open("plain/policy.yaml");
     await replace(policy, "ledger", "refunds");
+    await shows(lens, "Fix: Resolve the conflict");
     await chooseQuickFix(policy, "ingress", "Merge: add", "day-merge");
     await eventually("the item", () =>
       assert.match(policy.getText(), /^ {4}- from: \[\{podSelector: \{matchLabels: \{app: scraper\}\}\}\]$/m),
@@ -184,7 +198,7 @@ export const run: () => Promise<void> = suite({
     await settle(edited);
     await executeCommand("workbench.action.closeAllEditors");
     await writeFile(file, original.replace("cart:1.0.0", "cart:1.0.1"));
-    await shows(treeRow, "Your change is blocked by 3 problems that were already there");
+    await shows(treeRow, "Blocked by 3 old problems");
     await eventually("the problems", () =>
       assert.deepEqual([listConflicts(file).length, listConflicts("plain/policy.yaml").length], [3, 1]),
     );
@@ -198,6 +212,7 @@ export const run: () => Promise<void> = suite({
       listener.dispose();
       for (const messages of whileOpen) assert.deepEqual(messages, whileClosed);
     }
+    await shows(lens, "Fix: Remove fields I don't own");
     await picture("day-blocked");
     await writeFile(file, original);
     await shows(treeRow, "No changes");
@@ -219,13 +234,15 @@ export const run: () => Promise<void> = suite({
       deployCommand: "kubectl apply --server-side -k pay/prod",
     }),
 
-  "a chart: from the hover to helm upgrade": () =>
-    hoverFixAndApply({
+  "a chart: from the hover to helm upgrade": async () => {
+    await hoverFixAndApply({
       name: "web",
       replicasAt: ["web/values-prod.yaml", "replicaCount"],
       fixedFrom: "web/values-prod.yaml",
       deployCommand: "helm upgrade web web -n shop -f web/values-prod.yaml",
-    }),
+    });
+    assert.match(readFromDisk("web/values-prod.yaml"), /- key: spot\n +operator: Exists\n +effect: NoSchedule\n/);
+  },
 
   "a cluster that has stopped hides no loss": async () => {
     await settle(await open("flux/apps/ledger/base/deployment.yaml"));
@@ -239,6 +256,8 @@ export const run: () => Promise<void> = suite({
       await eventually("the squiggle", () => findings(document).length > 0);
       await settle(document);
       await picture("day-unreachable");
+      await clickLens("Fix: Undo this change (claim.yaml was removed next to line 4)");
+      await eventually("the entry", () => document.getText().includes("- claim.yaml"));
     } finally {
       await serverReturns();
     }

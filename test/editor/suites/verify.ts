@@ -24,8 +24,8 @@ import { eventually, suite } from "./suite.ts";
 const cluster = connect(JSON.parse(env.EDITOR_TEST_CLUSTER ?? "") as ClusterAddress);
 const dialog = ".monaco-dialog-box";
 
-/** The titles of the lenses above the objects of the open file, from top to bottom. */
-const lenses = (): Promise<string[]> => textsOf(lens);
+/** The verdicts above the objects of the open file, from top to bottom. */
+const lenses = (): Promise<string[]> => textsOf(`${lens}:first-child`);
 
 /** The server's own count of dry runs. */
 async function dryRuns(): Promise<number> {
@@ -77,6 +77,7 @@ export const run: () => Promise<void> = suite({
     await shows(dialog, "Connect to admin?");
     await agreeToConnect("admin");
     await eventually("lenses", async () => assert.deepEqual(await lenses(), ["Apply would create it", conflict]));
+    await shows(lens, "Fix: ");
     await pictures("lenses");
     const item = (name: string): string => `- apiVersion: v1\n  kind: ConfigMap\n  metadata: {name: ${name}}\n  data: {a: b}\n`;
     await writeFile("list.yaml", `apiVersion: v1\nkind: List\nitems:\n${item("one")}${item("two")}`);

@@ -7,14 +7,17 @@ import { describeDataLoss, findDataLoss, losesData } from "../../../unit/plan/da
 import { listFindings, rankByUrgency, summarize } from "../../../unit/plan/summary.ts";
 import { appendVerdict, describeObjectVerdict, describeSummary, getUnitName, prefixUnitName } from "../../../unit/plan/verdicts.ts";
 import type { Plan, PlannedObject } from "../../../unit/types/plan.ts";
-import type { LocatedLens } from "../../../unit/types/session.ts";
+import type { LensStep, LocatedLens } from "../../../unit/types/session.ts";
 import type { FileStanding } from "../../store/model.ts";
 import { isHarm } from "./filePlans.ts";
+import { listLossSteps } from "./lossFixes.ts";
 
 /** Lenses by the index of their document, which stays the same while the user types in it. */
 export type LensesByDocument = ReadonlyMap<number, readonly LocatedLens[]>;
 
 const checkingTitle = "Checking…";
+/** The fix of a loss parses the files that it edits. */
+const maxLossesWithFix = 10;
 
 export function groupByDocument(lenses: readonly LocatedLens[], text: string): LensesByDocument {
   const findDocument = createDocumentFinder(text);
@@ -28,7 +31,7 @@ function createDocumentFinder(text: string): (offset: number) => number {
 
 /** Lists the lenses of a file whose standing is known. `ownLenses` are those of its own plans, which also tell of dry runs. */
 export function listChangeLenses(
-  { file, text }: { readonly file: string; readonly text: string },
+  { file, text, version }: { readonly file: string; readonly text: string; readonly version: number },
   { source, plans }: FileStanding,
   ownLenses: readonly LocatedLens[],
 ): readonly LocatedLens[] {
@@ -45,13 +48,22 @@ export function listChangeLenses(
   ])
     if (location.file === file) objectStarts.set(findDocument(location.range.start), location.range.start);
   const documentStarts = findDocumentStarts(text);
+  const stepsByDocument = new Map<number, readonly LensStep[]>();
+  const ownLensesByDocument = groupByDocument(ownLenses, text);
+  /** The steps for a conflict act on the open file's own plans, so they are taken from its lens. */
+  function listOwnSteps(document: number, plan: Plan | undefined): readonly LensStep[] {
+    if (plan === undefined || summarize([plan]).outcome !== "fail") return [];
+    const isOfPlan = ({ unit = plan.unit.id }: LocatedLens): boolean => unit === plan.unit.id;
+    return ownLensesByDocument.get(document)?.find(isOfPlan)?.steps ?? [];
+  }
   /** The first verdict of a document is the most urgent. */
   function add({ range }: Pick<SourceLocation, "range">, plan: Plan | undefined, title: string, planned?: PlannedObject): void {
     const document = findDocument(range.start);
     const start = objectStarts.get(document) ?? documentStarts[document] ?? 0;
     const target = { ...(plan && plan.unit.source.kind !== "files" && { unit: plan.unit.id }), ...(planned && { object: planned.object }) };
-    if (!lensesByDocument.has(document))
-      lensesByDocument.set(document, { range: { start, end: start }, title, opens: "preview", ...target });
+    if (lensesByDocument.has(document)) return;
+    const steps = stepsByDocument.get(document) ?? listOwnSteps(document, plan);
+    lensesByDocument.set(document, { range: { start, end: start }, title, opens: "preview", ...target, steps });
   }
   const describeUnit = (plan: Plan): string => prefixUnitName(getUnitName(plan), appendVerdict(describeSummary(summarize([plan])), [plan]));
   const sortedPlans = [...plans].sort((a, b) => rankByUrgency(summarize([a]).outcome) - rankByUrgency(summarize([b]).outcome));
@@ -62,6 +74,8 @@ export function listChangeLenses(
   for (const [document, group] of lossGroups) {
     const [loss, start] = [findDataLoss(plans, group), documentStarts[document] ?? 0];
     const plan = plans.find((candidate) => listFindings([candidate]).includes(group[0]));
+    const hasFix = ownLosses.length > 0 && stepsByDocument.size < maxLossesWithFix;
+    stepsByDocument.set(document, hasFix ? listLossSteps(plans, { file, text, version }, group[0]) : []);
     if (loss !== undefined) add({ range: { start, end: start } }, plan, `⚠ ${describeDataLoss(loss)} · Preview`);
   }
   const entries = sortedPlans.flatMap((plan) =>
@@ -97,7 +111,7 @@ export function listOutdatedLenses(ownLenses: readonly LocatedLens[], lastLenses
     const start = starts[document];
     if (ownByDocument.has(document) || lens === undefined || start === undefined) return [];
     const offset = Math.min(Math.max(start, lens.range.start), (starts[document + 1] ?? text.length) - 1);
-    return { ...lens, range: { start: offset, end: offset }, title: checkingTitle };
+    return { ...lens, range: { start: offset, end: offset }, title: checkingTitle, steps: [] };
   });
-  return [...ownLenses.map((lens) => (lens.isFailure ? lens : { ...lens, title: checkingTitle })), ...keptLenses];
+  return [...ownLenses.map((lens) => (lens.isFailure ? lens : { ...lens, title: checkingTitle, steps: [] })), ...keptLenses];
 }

@@ -2,13 +2,14 @@
 
 import { groupBy } from "../../../../shared/fieldpath/collections.ts";
 import { computeSpanningEdit } from "../../../../shared/manifest/applyEdits.ts";
+import { createLineIndex } from "../../../../shared/manifest/lineIndex.ts";
 import { type Range, rangesTouch } from "../../../../shared/manifest/model.ts";
 import { findRestatedLosses, losesData } from "../../../unit/plan/dataLoss.ts";
 import { listOccurrences } from "../../../unit/plan/listedFindings.ts";
 import type { FileFix, FileOperation, PlanFinding } from "../../../unit/types/findings.ts";
 import type { Plan } from "../../../unit/types/plan.ts";
 import type { FileChanges, FixStep } from "../../../unit/types/remedies.ts";
-import type { LocatedHover } from "../../../unit/types/session.ts";
+import type { LensStep, LocatedHover } from "../../../unit/types/session.ts";
 import { toShownFinding } from "./findings.ts";
 
 /** Each step parses its file, and the editor asks for fixes whenever the cursor moves. */
@@ -53,6 +54,19 @@ export function linkLossFixes(
   if (hover === undefined || hover.actions.includes("connect"))
     return { markdown: "", range: hover?.range, actions: [], fixes: links, fixLinksOffset: offset };
   return hover.fixes.length > 0 ? hover : { ...hover, fixes: links, fixLinksOffset: offset };
+}
+
+/** Offers the first fix of a loss in its lens, and says which edit that is about, since a removed entry has no line to underline. */
+export function listLossSteps(
+  plans: readonly Plan[],
+  openFile: { readonly file: string; readonly text: string; readonly version: number },
+  { range: { start: offset }, remedies }: PlanFinding,
+): readonly LensStep[] {
+  const [fix] = listLossFixes(plans, openFile, { start: offset, end: offset });
+  if (fix === undefined) return [];
+  const line = `line ${createLineIndex(openFile.text).positionAt(offset).line + 1}`;
+  const place = remedies?.removed === undefined ? line : `${remedies.removed} was removed next to ${line}`;
+  return [{ runs: "quickFix", title: `${fix.title} (${place})`, fixTitle: fix.title, offset }];
 }
 
 function combineKeepRemedies(

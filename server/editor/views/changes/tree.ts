@@ -3,8 +3,9 @@
 import path from "node:path";
 import { groupBy } from "../../../../shared/fieldpath/collections.ts";
 import { composeFindingHeadline, composeShortHeadline } from "../../../../shared/ownership/finding.ts";
-import { formatCount, formatList, toSanitizedLine } from "../../../../shared/ownership/words.ts";
+import { formatCount, formatList, formatShortFieldPath, toSanitizedLine } from "../../../../shared/ownership/words.ts";
 import type { ChangesTree, OwnershipTreeNode } from "../../../../shared/protocol/units.ts";
+import { applyConflict } from "../../../checks/rules/ownership/applyConflict.ts";
 import { getToolProfile } from "../../../repository/deployers/tools.ts";
 import { describeDataLoss, findDataLoss, losesData } from "../../../unit/plan/dataLoss.ts";
 import { isDeferred } from "../../../unit/plan/fate.ts";
@@ -32,8 +33,7 @@ export function buildChangesTree(changes: Changes): ChangesTree | undefined {
   const clusterProblem = comparisons.find((comparison) => comparison.clusterProblem !== undefined)?.clusterProblem;
   const isSimulated =
     clusterProblem !== undefined || comparisons.some((comparison) => comparison.isSimulated && comparison.plans.length > 0);
-  const places = isSimulated ? ["no cluster"] : new Set(plans.flatMap(({ objects }) => objects.flatMap((one) => getPlaceName(one) ?? [])));
-  const header = [`since ${formatList([...new Set(comparisons.map(({ ref }) => ref))])}`, ...[...places].slice(0, 2)].join(" · ");
+  const header = [`since ${formatList([...new Set(comparisons.map(({ ref }) => ref))])}`, ...listPlaces(plans, isSimulated)].join(" · ");
   const harms = [
     ...buildFindingNodes(plans, (finding) => isHarm(finding) && !finding.isPreexisting),
     ...plans.flatMap(buildRejectionNodes),
@@ -72,7 +72,7 @@ export function buildChangesTree(changes: Changes): ChangesTree | undefined {
       { outcome: "notChecked", description: notChecked[0]?.description ?? "" },
       notChecked,
     ),
-    ...createGroup("old", labelOldProblems(oldProblems), {}, oldProblems),
+    ...buildOldProblemsNode(oldProblems),
     ...(isSimulated ? [buildClusterNode(plans[0], clusterProblem)] : []),
     ...(comparisons.some(({ coversOnlyUnpushed }) => coversOnlyUnpushed) ? [chooseBaseNode] : []),
     ...(allPlans.length === 0 && !isOutdated ? [checkWorkspaceNode] : []),
@@ -80,18 +80,30 @@ export function buildChangesTree(changes: Changes): ChangesTree | undefined {
   return { header: toSanitizedLine(header), harmCount: harms.length, nodes: makeIdsUnique(nodes) };
 }
 
+/** Says what the plans compare with. Answers from before an outage or beside a refusal are kept, and may show a conflict. */
+function listPlaces(plans: readonly Plan[], isSimulated: boolean): readonly string[] {
+  const isOfBase = ({ live }: PlannedObject): boolean =>
+    live !== undefined && "source" in live && live.source.from === "cluster" && live.source.isSimulated === true;
+  const objects = plans.flatMap((plan) => plan.objects.filter((one) => !isSimulated || (one.action !== "notChecked" && !isOfBase(one))));
+  const places = [...new Set(objects.flatMap((planned) => getPlaceName(planned) ?? []))].slice(0, 2);
+  if (!isSimulated) return places;
+  return places.length === 0 ? ["no cluster"] : ["no cluster for some objects", `the others as last read from ${formatList(places)}`];
+}
+
 /** Names the file, since a bare count would be taken for that of the file beside the view. */
-function labelOldProblems(nodes: readonly OwnershipTreeNode[]): string {
+function buildOldProblemsNode(nodes: readonly OwnershipTreeNode[]): readonly OwnershipTreeNode[] {
   const [uri, otherUri] = new Set(nodes.flatMap(({ source }) => source?.uri ?? []));
-  const count = describeOldProblems(nodes.length);
-  return uri === undefined || otherUri !== undefined ? count : `${path.basename(decodeURIComponent(uri))}: ${count}`;
+  const sentence = describeOldProblems(nodes.length);
+  if (uri === undefined || otherUri !== undefined) return createGroup("old", sentence, {}, nodes);
+  const label = `${formatCount(nodes.length, "old problem")} in ${path.basename(decodeURIComponent(uri))}`;
+  return createGroup("old", label, { tooltip: `${sentence} before your changes` }, nodes);
 }
 
 function buildClusterNode(plan: Plan | undefined, clusterProblem: string | undefined): OwnershipTreeNode {
   const caveat = "Compared with what the base revision deploys, so other managers' fields were not seen";
   if (clusterProblem !== undefined) {
     const tooltip = `${toSanitizedLine(clusterProblem)}\n${caveat}`;
-    return createNote("connect", "Retry the Cluster", { description: clusterProblem, tooltip, icon: "connect", runs: "refresh" });
+    return createNote("connect", "Cluster not read: Retry", { description: clusterProblem, tooltip, icon: "connect", runs: "refresh" });
   }
   return createNote("connect", "Connect to Cluster…", {
     description: "other managers' fields were not seen",
@@ -108,7 +120,7 @@ const chooseBaseNode = createNote("base", "Choose Base…", {
   runs: "chooseBase",
 });
 const checkWorkspaceNode = createNote("check", "Check Workspace", {
-  description: "also unchanged files",
+  description: "plan all files",
   icon: "run",
   runs: "checkWorkspace",
 });
@@ -141,7 +153,7 @@ function describeVerdict({ comparisons }: Changes, plans: readonly Plan[], notCh
     return createNote("verdict", appendVerdict(openChanges, plans), { outcome: "notChecked" });
   if (shownCounts[outcome] === 0 || outcome === "outOfScope") {
     const look = {
-      description: formatActionCounts(shownCounts),
+      description: formatActionCounts(shownCounts) || "from your edits",
       ...((notCheckedCount > 0 || isPartial) && { outcome: "notChecked" as const }),
     };
     return createNote("verdict", appendVerdict(describeNone("object changes"), plans), look);
@@ -156,8 +168,10 @@ function buildBlockedNode(plan: Plan): readonly OwnershipTreeNode[] {
   const count = listBlockers(plan).length;
   if (count === 0) return [];
   const blockers = buildFindingNodes([plan], ({ blocksChange }) => blocksChange === true);
-  const look = { description: plan.unit.name, outcome: "fail", isExpanded: true } as const;
-  return createGroup(`blocked ${plan.unit.id}`, `Your change is ${describeBlockers(count)}`, look, blockers);
+  const tooltip = toSanitizedLine(`${plan.unit.name}: your change is ${describeBlockers(count)}`);
+  const look = { description: plan.unit.name, tooltip, outcome: "fail", isExpanded: true } as const;
+  // The whole sentence would be cut off before its point.
+  return createGroup(`blocked ${plan.unit.id}`, `Blocked by ${formatCount(count, "old problem")}`, look, blockers);
 }
 
 /** One node for each cause, which is one place in a file. */
@@ -171,7 +185,7 @@ function buildFindingNodes(plans: readonly Plan[], isWanted: (finding: PlanFindi
     const headline =
       isHarm(finding) && finding.verdict === "fails"
         ? `${plan.unit.name} fails: ${composeShortHeadline(finding)}`
-        : composeShortHeadline(finding);
+        : composeHeadlineWithField(finding);
     return createNote(`${finding.code} ${finding.file}`, loss === undefined ? headline : describeDataLoss(loss), {
       description: `${path.basename(finding.file)}:${source.range.start.line + 1}`,
       tooltip: [finding.message, ...findings.slice(1, 5).map(composeFindingHeadline)].map(toSanitizedLine).join("\n"),
@@ -180,6 +194,16 @@ function buildFindingNodes(plans: readonly Plan[], isWanted: (finding: PlanFindi
     });
   });
   return nodes.sort((a, b) => Number(a.outcome === "fail") - Number(b.outcome === "fail"));
+}
+
+/** About this many characters of a row show in a side bar of the default width. */
+const visibleLength = 30;
+
+/** Puts a contested field first if the view would cut it off. */
+function composeHeadlineWithField(finding: PlanFinding): string {
+  const headline = composeShortHeadline(finding);
+  const name = finding.code === applyConflict.code ? formatShortFieldPath(finding.path.slice(-1)) : "";
+  return headline.slice(0, visibleLength).includes(name) ? headline : `${name}: ${headline}`;
 }
 
 /** One node for each object whose dry run the cluster has rejected, although no finding predicts that. */

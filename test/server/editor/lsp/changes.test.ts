@@ -43,7 +43,10 @@ describe.each([
     expect((await getSquiggles(file)).filter((text) => text.includes("Data loss"))).toEqual([
       expect.stringMatching(new RegExp(`^${line}: Data loss: `)),
     ]);
-    expect(await getLenses(file)).toEqual([expect.stringContaining("⚠ Data loss: claim wiki/wiki-data · Preview")]);
+    expect(await getLenses(file)).toEqual([
+      expect.stringContaining("⚠ Data loss: claim wiki/wiki-data · Preview"),
+      expect.stringMatching(new RegExp(`Fix: Undo this change \\((?:claim.yaml was removed next to )?line ${line}\\)$`)),
+    ]);
     expect(await getStatus(file)).toMatchObject({ icon: "dataLoss", text: expect.stringContaining("data loss: claim wiki/wiki-data") });
     expect((await getProblems()).join()).not.toContain("Data loss");
     expect((await getTree())?.harmCount).toBeGreaterThan(0);
@@ -203,7 +206,7 @@ test("a warning that the base had stays in its file, and is folded in the view",
   const { type, open, viewWith, getSquiggles } = await editRepository(repositoryWith(readData("reviews/old-warnings-fill-comment")));
   await type("all/deployment.yaml", "1.0.0", "1.1.0");
   const view = await viewWith(/to update|fail|not checked/);
-  expect(view).toContain("4 problems were already there");
+  expect(view).toMatch(/4 (?:old problems|problems were already there)/);
   expect(view).not.toMatch(/^\d+ warnings?/m);
   await open("all/roles.yaml");
   expect(await getSquiggles("all/roles.yaml")).toHaveLength(4);
@@ -306,4 +309,23 @@ test.each([
   await notify(file);
   expect(await viewWith("1 not checked")).toContain(reason);
   expect((await getTree())?.nodes[0]?.outcome).toBe("notChecked");
+});
+
+test.each([
+  ["a remote that is not named origin", "company", "work"],
+  ["a branch that was pushed under another name", "origin", "ana-work"],
+])("a pushed loss is shown with %s", async (_, remote, pushedName) => {
+  const repository = repositoryWith(applications);
+  const { git, write, commit } = repository;
+  git("remote", "add", remote, "https://git.example.com/acme/gitops.git");
+  git("update-ref", `refs/remotes/${remote}/main`, "HEAD");
+  git("switch", "--quiet", "--create", "work");
+  write("apps/wiki.yaml", `${applications["apps/wiki.yaml"]}`.replace("namespace: wiki", "namespace: docs"));
+  commit();
+  git("update-ref", `refs/remotes/${remote}/${pushedName}`, "HEAD");
+  git("branch", "--quiet", `--set-upstream-to=${remote}/${pushedName}`);
+  const { open, viewWith, getStatus } = await editRepository(repository, { settings: { cluster: { connect: "off" } } });
+  await open("apps/wiki.yaml");
+  expect(await viewWith("Data loss: claim wiki/wiki-data")).toContain(`since ${remote}/main`);
+  expect(await getStatus("apps/wiki.yaml")).toMatchObject({ icon: "dataLoss" });
 });

@@ -85,6 +85,13 @@ test.each([
   await viewWith(loss);
 });
 
+test("the header says so if some objects are shown as the cluster answered, and others by the base", async () => {
+  const { serve, type, viewWith } = await start();
+  serve(failure(403, "forbidden"), "PersistentVolumeClaim");
+  await type(...removeClaim);
+  expect(await viewWith(loss)).toMatch(/^since HEAD · no cluster for some objects · the others as last read from test\n/);
+});
+
 test("the cluster's answer replaces the base's once there is one, while no file is open", async () => {
   const { serve, remove, viewWith, getTree } = await start();
   serve({ hangUp: true });

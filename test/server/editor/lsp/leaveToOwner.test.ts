@@ -107,7 +107,7 @@ test("an overlay's entry and the line of its own base are removed in one edit", 
     "prod/kustomization.yaml": "resources: [../base]\n",
     "base/web.yaml": withoutReplicas,
   });
-  expect(await hover()).toContain("Leave it to its owner");
+  expect(await hover()).toContain("[Remove the field](command:");
   expect(await listUnowned()).toMatchObject({ fields: [{ state: "ticked" }], furtherFiles: [{ text: manifest }] });
 });
 

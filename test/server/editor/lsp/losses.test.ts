@@ -81,7 +81,10 @@ describe("a renamed release", () => {
   test("loses its old claim, once, on every surface of the editor", async () => {
     const { view, losses, fixes, getLenses, getStatus, getProblems } = await openLoss(createChange(flux, newReleaseName), release);
     expect(view.match(/Data loss.*/g)).toEqual(["Data loss: claim queue/queue-spool (release.yaml:8)"]);
-    expect(await getLenses(release)).toEqual([expect.stringMatching(/⚠ Data loss: claim queue\/queue-spool · Preview$/)]);
+    expect(await getLenses(release)).toEqual([
+      expect.stringMatching(/⚠ Data loss: claim queue\/queue-spool · Preview$/),
+      expect.stringMatching(/Fix: Undo this change \(line 8\)$/),
+    ]);
     expect((await getStatus(release))?.text).toMatch(/^data loss: claim queue\/queue-spool ·/);
     expect(losses).toMatchObject([
       {

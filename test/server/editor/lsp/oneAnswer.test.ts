@@ -30,7 +30,9 @@ function start(files: Readonly<Record<string, string>> = {}): Promise<EditedRepo
 test("solving a conflict does not make the folder's other conflicts mine", async () => {
   const { type, viewWith, getTree, getStatus, getLenses, getProblems, editor } = await start();
   await type("plain/web.yaml", "replicas: 3", "replicas: 5");
-  expect(await viewWith("already there")).toMatch(/\nNo object changes\napi.yaml: 1 problem was already there\n {2}.*\(api.yaml:7\)$/);
+  expect(await viewWith("old problem")).toMatch(
+    /\nNo object changes \(from your edits\)\n1 old problem in api.yaml\n {2}.*\(api.yaml:7\)$/,
+  );
   expect((await getTree())?.harmCount).toBe(0);
   expect(await getStatus("plain/web.yaml")).toMatchObject({ icon: "unchanged", text: expect.stringMatching(/^no change/) });
   expect(await getLenses("plain/web.yaml")).toEqual(["1: Apply would change nothing"]);
@@ -41,18 +43,19 @@ test("solving a conflict does not make the folder's other conflicts mine", async
 test("an overlay that still fails on an old conflict gets no tick", async () => {
   const { type, viewWith, getStatus } = await start(overlay);
   await type("plain/web.yaml", "replicas: 3", "replicas: 5");
-  await viewWith("1 problem was already there");
+  await viewWith("1 old problem in api.yaml");
   expect(await getStatus("plain/web.yaml")).toMatchObject({ icon: "information", tooltip: expect.stringContaining("already there") });
 });
 
 test("an old conflict that blocks an edit says so, and a new one counts", async () => {
-  const { type, viewWith, getTree, getStatus } = await start();
+  const { type, viewWith, getTree, getStatus, getLenses } = await start();
   await type("plain/web.yaml", "web:1", "web:2");
-  expect(await viewWith("Your change is blocked by a problem that was already there")).toContain("1 problem was already there");
+  expect(await viewWith("Blocked by 1 old problem")).toContain("1 old problem in api.yaml");
   expect((await getTree())?.harmCount).toBe(0);
   expect((await getStatus("plain/web.yaml"))?.text).toBe("your change is blocked by a problem that was already there");
+  expect((await getLenses("plain/web.yaml"))[1]).toContain("Fix: Remove fields I don't own…");
   await type("plain/web.yaml", "replicas: 3", "replicas: 4");
-  expect(await viewWith("file 4")).not.toContain("blocked");
+  expect(await viewWith("file 4")).not.toContain("Blocked");
   expect((await getTree())?.harmCount).toBe(1);
 });
 
@@ -61,7 +64,7 @@ test("an edit that an old conflict blocks is not hidden by a new conflict of ano
   await type("plain/web.yaml", "web:1", "web:2");
   await type("plain/api.yaml", "replicas: 3", "replicas: 4");
   const view = await viewWith("file 4");
-  expect(view).toMatch(/Your change is blocked by a problem that was already there.*\n {2}.*\(web.yaml:7\)/);
+  expect(view).toMatch(/Blocked by 1 old problem.*\n {2}.*\(web.yaml:7\)/);
   expect(view).toContain("2 will fail");
   expect((await getTree())?.harmCount).toBe(1);
 });
@@ -69,7 +72,7 @@ test("an edit that an old conflict blocks is not hidden by a new conflict of ano
 test("an old conflict blocks an edit of a manifest that names no namespace", async () => {
   const { type, viewWith } = await start({ "plain/web.yaml": printManifest("web").replace("  namespace: shop\n", "") });
   await type("plain/web.yaml", "web:1", "web:2");
-  expect(await viewWith("already there")).toContain("Your change is blocked");
+  expect(await viewWith("old problem")).toContain("Blocked by");
 });
 
 test("an error is mine if the base only warns of it", async () => {
@@ -90,7 +93,7 @@ spec:
   });
   await type("flux/shop.yaml", "  suspend: true\n", "");
   const view = await viewWith("web.yaml");
-  expect(view).not.toContain("already there");
+  expect(view).not.toMatch(/already there|old problem/);
   expect((await getTree())?.harmCount).toBe(1);
 });
 
@@ -108,14 +111,14 @@ test("a new .field-ownership.yaml makes no conflict mine", async () => {
   const { write, notify, viewWith, getTree } = await start();
   write(".field-ownership.yaml", "paths:\n- path: src/\n  deploymentInput: false\n");
   await notify(".field-ownership.yaml");
-  expect(await viewWith("2 problems were already there")).not.toMatch(/will fail|blocked/);
+  expect(await viewWith("2 problems were already there")).not.toMatch(/will fail|Blocked/);
   expect((await getTree())?.harmCount).toBe(0);
 });
 
 test("an object of the changes has its managers below it", async () => {
   const { type, viewWith, getTree, editor } = await start();
   await type("plain/web.yaml", "web:1", "web:2");
-  await viewWith("blocked");
+  await viewWith("Blocked");
   const [object] = (await getTree())?.nodes.find(({ kind }) => kind === "unit")?.children ?? [];
   expect(object?.isLive).toBe(true);
   const managers = await editor.connection.sendRequest<OwnershipTreeNode[]>(fieldManagerTreeRequest, object?.target);
@@ -199,6 +202,7 @@ async function expectAgreement(workspace: EditedRepository, models: readonly Fil
     const { diffs } = await editor.connection.sendRequest<ApplyPreview>(previewApplyRequest, { uri, position });
     const hover = JSON.stringify(await editor.hover(uri, position));
     for (const text of [(await getLenses(file)).join(), hover, diffs[0]?.after]) expect(text).toMatch(verdict);
+    expect((await getLenses(file)).join().includes("Fix: ")).toBe(fails(model));
     const replicas = { start: { line: 6, character: 4 }, end: { line: 6, character: 4 } };
     const titles = (await editor.fixes(uri, replicas, await editor.diagnostics(uri))).map(({ title }) => title);
     expect(titles.some((title) => title.startsWith(`Use the live value ${liveReplicas}`))).toBe(fails(model));

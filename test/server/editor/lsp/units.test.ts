@@ -37,6 +37,8 @@ test("the tree leads from a unit to its fields: to the source line, or to the li
   expect("text" in live && live.text.split("\n")[live.line]).toMatch(/replicas: 5 +# the autoscaler/);
 });
 
+const removeUnownedLens = "$(lightbulb) Fix: Remove fields I don't own…";
+
 test.each(["namespace: shop", "# changes nothing"])("a closed file's finding counts once in every surface: %s", async (line) => {
   const { editor, open, request, uriOf } = await startWorkspace({
     ...overlayFiles,
@@ -51,7 +53,11 @@ test.each(["namespace: shop", "# changes nothing"])("a closed file's finding cou
   const menu = await editor.connection.sendRequest<StatusMenu>(statusMenuRequest, { uri, position });
   expect(menu.errors).toMatchObject([{ uri: uriOf("base/web.yaml"), message: expect.stringMatching(/^the autoscaler sets replicas/) }]);
   const lenses = await editor.connection.sendRequest(CodeLensRequest.type, { textDocument: { uri } });
-  expect(lenses?.map(({ command }) => command?.title)).toEqual(["Preview prod: 1 apply conflict"]);
+  expect(lenses?.map(({ command }) => command?.title)).toEqual([
+    "Preview prod: 1 apply conflict",
+    removeUnownedLens,
+    "Show the conflict in another file",
+  ]);
   const status = await editor.until(
     async () => editor.statuses.get(uri),
     (found) => found !== undefined && found.icon !== "checking",
@@ -82,6 +88,7 @@ test("a base of several overlays shows the verdict of each", async () => {
   const lenses = await editor.connection.sendRequest(CodeLensRequest.type, { textDocument: { uri } });
   expect(lenses?.map(({ command }) => command?.title)).toEqual([
     "Apply of prod will fail (1 apply conflict) · dev: No change to this file's objects",
+    removeUnownedLens,
   ]);
   expect(editor.statuses.get(uri)?.text).toBe("prod: 1 apply conflict · dev: no change");
   expect(await request(previewApplyRequest, lenses?.[0]?.command?.arguments?.[0])).toMatchObject({

@@ -56,8 +56,11 @@ async function start(options: WireOptions = {}): Promise<{ server: ApiServer; ed
   return { server, editor };
 }
 
+/** The verdicts, without the fixes beside them. */
 const lensesOf = async (editor: LspClient): Promise<readonly CodeLens[]> =>
-  (await editor.connection.sendRequest(CodeLensRequest.type, { textDocument: { uri } })) ?? [];
+  ((await editor.connection.sendRequest(CodeLensRequest.type, { textDocument: { uri } })) ?? []).filter(
+    ({ command }) => !command?.title.includes("Fix: "),
+  );
 const titlesOf = async (editor: LspClient): Promise<readonly (string | undefined)[]> =>
   (await lensesOf(editor)).map(({ command }) => command?.title);
 const untilTitles = (editor: LspClient, ...titles: readonly string[]): Promise<unknown> =>

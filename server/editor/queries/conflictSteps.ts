@@ -1,0 +1,39 @@
+/** What the lens of a failing object or unit offers for its conflicts. It reads only cached findings, so nothing is rendered or simulated. */
+
+import { applyConflict } from "../../checks/rules/ownership/applyConflict.ts";
+import type { FileAnalyzer } from "../../unit/analysis/analysis.ts";
+import { locateDocumentFindings } from "../../unit/analysis/locations.ts";
+import type { UnitBuild } from "../../unit/builds/builds.ts";
+import { mapFindingToSource } from "../../unit/builds/sourceLocations.ts";
+import type { LocatedObject, OpenFile } from "../../unit/openFiles/openFile.ts";
+import type { LensStep } from "../../unit/types/session.ts";
+
+/** Finding the source of a conflict may parse its object again. */
+const maxLocatedConflicts = 20;
+
+/** The lens stands in `file`, and speaks for `objects`, which are those of `build` if there is one. */
+export function listConflictSteps(
+  analysis: FileAnalyzer,
+  file: OpenFile,
+  build: UnitBuild | undefined,
+  objects: readonly LocatedObject[],
+): readonly LensStep[] {
+  const conflicts = objects.flatMap(({ file: appliedFile, yamlDocument, objectIndex }) =>
+    locateDocumentFindings(
+      analysis.getDocumentAnalysis(appliedFile, yamlDocument),
+      yamlDocument,
+      appliedFile.parts.indexOf(yamlDocument),
+    ).filter(({ code, severity, item }) => code === applyConflict.code && severity === "error" && item === objectIndex),
+  );
+  if (conflicts.length === 0) return [];
+  // The same preview offers the merge or the live value, which is the better fix where no advice is to remove a field.
+  const advisesRemoval = conflicts.some(({ removalResult }) => removalResult !== undefined);
+  const title = advisesRemoval ? "Remove fields I don't own…" : `Resolve the ${conflicts.length === 1 ? "conflict" : "conflicts"}…`;
+  const fix = { runs: "removeUnowned", title } as const;
+  if (build === undefined) return [fix];
+  const unitFix = { ...fix, unit: build.unit.id };
+  if (conflicts.length > maxLocatedConflicts) return [unitFix, { runs: "menu", title: "Show the conflicts" }];
+  const elsewhereCount = conflicts.filter((finding) => mapFindingToSource(analysis, build, finding)?.file !== file.path).length;
+  const place = elsewhereCount === 1 ? "the conflict in another file" : `the ${elsewhereCount} conflicts in other files`;
+  return elsewhereCount === 0 ? [unitFix] : [unitFix, { runs: "menu", title: `Show ${place}` }];
+}
