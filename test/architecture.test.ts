@@ -109,10 +109,7 @@ test("only server/repository/deployers imports from the folders of Flux, Argo CD
         .filter((imported) => /^server\/repository\/deployers\/(?:flux|argo|helmfile)\//.test(imported))
         .map((imported) => `${file} imports ${imported}`),
     );
-  // The flag --helmfile names its tool, so the command line asks that tool's discovery directly.
-  expect(
-    outsideImports.filter((entry) => entry !== "server/cli/subject.ts imports server/repository/deployers/helmfile/discovery.ts"),
-  ).toEqual([]);
+  expect(outsideImports).toEqual([]);
 });
 
 /** Matches code that tests for a tool, its kind of controller object or its field manager, or that uses what only one tool has. */

@@ -4,9 +4,9 @@ import type { applyMethods } from "../../shared/manifest/pathRules.ts";
 import type { Severity } from "../../shared/ownership/finding.ts";
 import type { Impersonation } from "../io/cluster/config/impersonation.ts";
 import type { HelmCapabilities } from "../io/cluster/ports.ts";
-import type { FetchPolicy } from "../io/remoteSources/policy.ts";
-import type { Release, UpgradeFlags } from "../repository/render/helm/release.ts";
-import type { UnitFilter } from "../unit/types/plan.ts";
+import type { FetchPolicy } from "../io/remoteSources/public.ts";
+import type { Release, UpgradeFlags } from "../repository/render/public.ts";
+import type { UnitFilter } from "../unit/types/public.ts";
 import type { ReleaseOptions } from "./helmFlags.ts";
 
 /** Where live objects and schemas come from. */

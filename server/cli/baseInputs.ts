@@ -1,14 +1,18 @@
 /** Opens the revision of `--base` or `--changed-since`, and reads there what the command line names. */
 
 import path from "node:path";
-import { findRepositoryRoot, isWithin } from "../io/files/findFiles.ts";
-import { createIgnoreLookup } from "../io/files/git/ignoredFiles.ts";
-import { listSubmodules } from "../io/files/git/partialCheckout.ts";
-import { openRevision } from "../io/files/git/revision.ts";
-import { toMountPath, toWorkingTreePath } from "../io/files/mounts.ts";
-import { confineReads } from "../io/files/readPolicy.ts";
-import { pathExistsSync } from "../io/files/regularFile.ts";
-import type { BaseOfChange } from "../unit/types/plan.ts";
+import {
+  confineReads,
+  createIgnoreLookup,
+  findRepositoryRoot,
+  isWithin,
+  listSubmodules,
+  openRevision,
+  pathExistsSync,
+  toMountPath,
+  toWorkingTreePath,
+} from "../io/files/public.ts";
+import type { BaseOfChange } from "../unit/types/public.ts";
 import type { CheckOptions } from "./arguments.ts";
 import { splitAtCommas } from "./inputs.ts";
 import { findMergeTarget } from "./mergeCommit.ts";

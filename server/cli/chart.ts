@@ -3,13 +3,11 @@
 import path from "node:path";
 import { stringAt } from "../../shared/fieldpath/value.ts";
 import { kubectlClientSideManager } from "../../shared/ownership/managers.ts";
-import { parseChartReference } from "../io/files/configuredReleases.ts";
-import { type ConfiguredRelease, createProjectConfigs } from "../io/files/projectConfig.ts";
-import type { ReleaseRequest } from "../repository/deployers/applyUnit.ts";
-import { createReleaseUnit, findChartFile } from "../repository/deployers/helm/discovery.ts";
-import type { Release } from "../repository/render/helm/release.ts";
-import { listSentObjects } from "../unit/plan/summary.ts";
-import type { InputFileText, Plan } from "../unit/types/plan.ts";
+import { type ConfiguredRelease, createProjectConfigs, parseChartReference } from "../io/files/public.ts";
+import { createReleaseUnit, findChartFile, type ReleaseRequest } from "../repository/deployers/public.ts";
+import type { Release } from "../repository/render/public.ts";
+import { listSentObjects } from "../unit/plan/public.ts";
+import type { InputFileText, Plan } from "../unit/types/public.ts";
 import type { ChartFlags, CheckOptions } from "./arguments.ts";
 import { readInputs } from "./inputs.ts";
 import type { CheckInputs, CliEnvironment } from "./model.ts";

@@ -1,9 +1,7 @@
 /** The exit code of a command that planned its inputs. */
 
-import { selectUncountedFiles } from "../unit/plan/openChanges.ts";
-import { countActions, listFindings, listSentObjects } from "../unit/plan/summary.ts";
-import type { PlanFinding } from "../unit/types/findings.ts";
-import type { LiveStatus, Plan } from "../unit/types/plan.ts";
+import { countActions, listFindings, listSentObjects, selectUncountedFiles } from "../unit/plan/public.ts";
+import type { LiveStatus, Plan, PlanFinding } from "../unit/types/public.ts";
 import type { CheckOptions } from "./arguments.ts";
 import { type CliEnvironment, exitCodes, type PlanRun } from "./model.ts";
 import { printLine } from "./printable.ts";

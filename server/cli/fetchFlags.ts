@@ -1,7 +1,5 @@
 /** `--fetch` and `--mirror`: the command line's consent to download remote charts and bases. */
-import type { RemoteSourceResolver } from "../io/remoteSources/model.ts";
-import type { FetchPolicy } from "../io/remoteSources/policy.ts";
-import { createSourceResolver } from "../io/remoteSources/resolver.ts";
+import { createSourceResolver, type FetchPolicy, type RemoteSourceResolver } from "../io/remoteSources/public.ts";
 import type { CheckOptions } from "./arguments.ts";
 import { type FlagGroup, UsageError } from "./flags.ts";
 

@@ -1,5 +1,5 @@
 /** The further flags of `helm upgrade`, so that a pipeline can give the check what it gives Helm. The help does not list them. */
-import type { Release } from "../repository/render/helm/release.ts";
+import type { Release } from "../repository/render/public.ts";
 import { type CliFlag, type ParsedFlags, UsageError } from "./flags.ts";
 
 const switches = [

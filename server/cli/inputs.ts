@@ -7,13 +7,21 @@ import { constants, openSync, readSync } from "node:fs";
 import { Socket } from "node:net";
 import path from "node:path";
 import { isLockedByGitCrypt } from "../../shared/manifest/gitCrypt.ts";
-import { mapConcurrently } from "../io/async/mapConcurrently.ts";
-import { type CrdWithFile, parseCrds } from "../io/files/index/customKinds.ts";
-import { isInputName, manifestExtensions } from "../io/files/inputNames.ts";
-import { readStream } from "../io/files/readStream.ts";
-import { getErrorCode, listFolder, pathExistsSync, readRegularFile, statPath } from "../io/files/regularFile.ts";
-import { decodeText } from "../io/files/textEncoding.ts";
-import type { InputFileText } from "../unit/types/plan.ts";
+import { mapConcurrently } from "../io/async/public.ts";
+import {
+  type CrdWithFile,
+  decodeText,
+  getErrorCode,
+  isInputName,
+  listFolder,
+  manifestExtensions,
+  parseCrds,
+  pathExistsSync,
+  readRegularFile,
+  readStream,
+  statPath,
+} from "../io/files/public.ts";
+import type { InputFileText } from "../unit/types/public.ts";
 
 export interface InputReadResult {
   readonly inputs: readonly InputFileText[];

@@ -7,7 +7,7 @@ import { readFileSync, realpathSync } from "node:fs";
 import { createRequire } from "node:module";
 import path from "node:path";
 import { compileFunction } from "node:vm";
-import { listFolderAndAncestors } from "../io/files/findFiles.ts";
+import { listFolderAndAncestors } from "../io/files/public.ts";
 
 export function readInstalledVersion(): string {
   return readExecutableAsset("version") ?? findPackageVersion(findEntryScript());

@@ -9,20 +9,27 @@ import type { Position } from "../../shared/manifest/lineIndex.ts";
 import { composeAdviceWithCommand, type Severity } from "../../shared/ownership/finding.ts";
 import type { Applier, ApplyMethod, LiveLookupResult } from "../../shared/ownership/snapshot.ts";
 import type { ObjectKey } from "../io/cluster/ports.ts";
-import type { ApplyUnit, NotCheckedReason, SourceLocation } from "../repository/deployers/applyUnit.ts";
-import type { UnitDecision } from "../repository/deployers/deployer.ts";
-import { isDeferred, isUncertain } from "../unit/plan/fate.ts";
+import type { ApplyUnit, NotCheckedReason, SourceLocation, UnitDecision } from "../repository/deployers/public.ts";
 import {
   type ActionCounts,
   countActions,
+  isDeferred,
+  isUncertain,
   listFindings,
   listSentObjects,
   listSkippedInputs,
   type SentObject,
-} from "../unit/plan/summary.ts";
-import type { ChangedFile } from "../unit/types/changedFiles.ts";
-import type { PlanFinding } from "../unit/types/findings.ts";
-import type { DryRunReport, Gap, HelmReleaseStatus, Plan, PlanAction, UnappliedChange } from "../unit/types/plan.ts";
+} from "../unit/plan/public.ts";
+import type {
+  ChangedFile,
+  DryRunReport,
+  Gap,
+  HelmReleaseStatus,
+  Plan,
+  PlanAction,
+  PlanFinding,
+  UnappliedChange,
+} from "../unit/types/public.ts";
 import { countRunTotals, type PlanRun, type RunCounts } from "./model.ts";
 import { toOneBased } from "./reports/annotations.ts";
 

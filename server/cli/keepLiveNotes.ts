@@ -1,5 +1,5 @@
 /** What `fix --keep-live` says of each live value that it keeps or leaves out. */
-import type { FileRewrite, KeepLiveOutcome } from "../unit/types/plan.ts";
+import type { FileRewrite, KeepLiveOutcome } from "../unit/types/public.ts";
 import type { PlanRun } from "./model.ts";
 
 export function findUnmatchedPath({ plans }: PlanRun, paths: readonly string[]): string | undefined {

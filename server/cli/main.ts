@@ -5,8 +5,7 @@
 
 import type { Impersonation } from "../io/cluster/config/impersonation.ts";
 import type { Cluster } from "../io/cluster/ports.ts";
-import { readStream } from "../io/files/readStream.ts";
-import { allowBlockingReads } from "../io/files/regularFile.ts";
+import { allowBlockingReads, readStream } from "../io/files/public.ts";
 import { cleanUpOnSignals } from "../io/process/exitHandlers.ts";
 import { failWith } from "./exitCode.ts";
 import { limitHeapGrowth, limitHeapOfLongRun } from "./heapLimits.ts";

@@ -2,8 +2,7 @@
 import path from "node:path";
 import { toManagerNameSettings } from "../../shared/ownership/managers.ts";
 import type { ManagerNameSettings } from "../../shared/ownership/snapshot.ts";
-import { findRepositoryRoot } from "../io/files/findFiles.ts";
-import { createProjectConfigs } from "../io/files/projectConfig.ts";
+import { createProjectConfigs, findRepositoryRoot } from "../io/files/public.ts";
 import type { CliEnvironment } from "./model.ts";
 import { printLine } from "./printable.ts";
 

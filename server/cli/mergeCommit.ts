@@ -2,8 +2,7 @@
  * GitHub, and GitLab with merged results, check out a merge of the pull request into the newest commit of its target. The base that they
  * name can be older, and comparing with it would count other people's commits as part of the change.
  */
-import { findLocalGit } from "../io/files/git/git.ts";
-import { readRegularFile } from "../io/files/regularFile.ts";
+import { findLocalGit, readRegularFile } from "../io/files/public.ts";
 
 const maxEventBytes = 16 * 1024 * 1024;
 

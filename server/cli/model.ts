@@ -3,10 +3,9 @@
 import type { Severity } from "../../shared/ownership/finding.ts";
 import type { Impersonation } from "../io/cluster/config/impersonation.ts";
 import type { Cluster } from "../io/cluster/ports.ts";
-import type { ApplyUnit } from "../repository/deployers/applyUnit.ts";
-import { listFindings, listReasonsNotChecked, listSentObjects } from "../unit/plan/summary.ts";
-import type { ChangedFile } from "../unit/types/changedFiles.ts";
-import type { Plan } from "../unit/types/plan.ts";
+import type { ApplyUnit } from "../repository/deployers/public.ts";
+import { listFindings, listReasonsNotChecked, listSentObjects } from "../unit/plan/public.ts";
+import type { ChangedFile, Plan } from "../unit/types/public.ts";
 import type { InputReadResult } from "./inputs.ts";
 
 /** A command's access to the outside world. Tests substitute their own. */

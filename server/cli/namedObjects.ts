@@ -4,7 +4,7 @@ import { readDocumentsAsKubectl } from "../../shared/manifest/kubectlValues.ts";
 import { readObjectKey } from "../../shared/manifest/objectKey.ts";
 import { readCrdKinds } from "../../shared/schema/fromCrd.ts";
 import { findBundledKindByName, isNameOfKind, type NamedKind } from "../../shared/schema/kindNames.ts";
-import { openObjectSession } from "../commit/planner/factory.ts";
+import { openObjectSession } from "../commit/planner/public.ts";
 import type { ApiVersionKind } from "../io/cluster/ports.ts";
 import type { UnitSession } from "../unit/session/session.ts";
 import { type ClusterOptions, defaultCheckOptions } from "./arguments.ts";

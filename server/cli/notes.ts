@@ -3,11 +3,17 @@
 import { groupBy } from "../../shared/fieldpath/collections.ts";
 import type { Applier } from "../../shared/ownership/snapshot.ts";
 import { describeLikelyApplier, formatObjectKey } from "../../shared/ownership/words.ts";
-import { describeApplier } from "../checks/printers/applierText.ts";
-import { unknownKind } from "../checks/rules/validity/unknownKind.ts";
-import { describeOtherClusters, isForOtherCluster } from "../unit/plan/otherCluster.ts";
-import { listReasonsNotChecked, listSentObjects, listSkippedInputs, type SentObject } from "../unit/plan/summary.ts";
-import type { LiveStatus, Plan } from "../unit/types/plan.ts";
+import { describeApplier } from "../checks/printers/public.ts";
+import { unknownKind } from "../checks/rules/public.ts";
+import {
+  describeOtherClusters,
+  isForOtherCluster,
+  listReasonsNotChecked,
+  listSentObjects,
+  listSkippedInputs,
+  type SentObject,
+} from "../unit/plan/public.ts";
+import type { LiveStatus, Plan } from "../unit/types/public.ts";
 import type { PlanRun } from "./model.ts";
 import { describeWrongCluster, needsShortReport, shortenNotes } from "./wrongCluster.ts";
 

@@ -1,5 +1,5 @@
 import { replaceUnsafeCharacters } from "../../shared/ownership/words.ts";
-import { escapeInvisibleCharacters } from "../checks/printers/invisible.ts";
+import { escapeInvisibleCharacters } from "../checks/printers/public.ts";
 import type { CheckOptions } from "./arguments.ts";
 import type { CliEnvironment } from "./model.ts";
 

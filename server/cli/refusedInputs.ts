@@ -2,15 +2,18 @@
 
 import path from "node:path";
 import { couldBeManifest } from "../../shared/manifest/couldBeManifest.ts";
-import { findRepositoryRoot, listFolderAndAncestors } from "../io/files/findFiles.ts";
-import type { Revision } from "../io/files/git/revision.ts";
-import { findInputRefusal, findReadRefusal, type ReadRefusal } from "../io/files/readPolicy.ts";
-import { getErrorCode } from "../io/files/regularFile.ts";
-import { createRefusedFileUnit } from "../repository/catalog/units.ts";
-import { assemblePlan } from "../unit/plan/fragment.ts";
-import { createUnrenderedGap } from "../unit/plan/planBuild.ts";
-import { listFindings } from "../unit/plan/summary.ts";
-import type { InputFileText, Plan } from "../unit/types/plan.ts";
+import {
+  findInputRefusal,
+  findReadRefusal,
+  findRepositoryRoot,
+  getErrorCode,
+  listFolderAndAncestors,
+  type ReadRefusal,
+  type Revision,
+} from "../io/files/public.ts";
+import { createRefusedFileUnit } from "../repository/catalog/public.ts";
+import { assemblePlan, createUnrenderedGap, listFindings } from "../unit/plan/public.ts";
+import type { InputFileText, Plan } from "../unit/types/public.ts";
 import { describeUnreadable } from "./inputs.ts";
 import type { CliEnvironment } from "./model.ts";
 

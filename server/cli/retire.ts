@@ -1,11 +1,10 @@
 /** `migrate --retire`: previews the retirement of former deployers, and gives its command or script, and an undo script. */
 import { composeCommandLine } from "../../shared/ownership/text/kubectlCommands.ts";
-import { allManagers } from "../checks/rules/retirement/retirementText.ts";
-import { formatRetirements, planObjectRetirement, type RetiredObject } from "../commit/migrate/retirements.ts";
-import { writeScript } from "../commit/migrate/scripts.ts";
+import { allManagers } from "../checks/rules/public.ts";
+import { formatRetirements, planObjectRetirement, type RetiredObject, writeScript } from "../commit/migrate/public.ts";
 import type { ObjectKey } from "../io/cluster/ports.ts";
-import { countActions, listSentObjects } from "../unit/plan/summary.ts";
-import type { Plan } from "../unit/types/plan.ts";
+import { countActions, listSentObjects } from "../unit/plan/public.ts";
+import type { Plan } from "../unit/types/public.ts";
 import type { MigrateOptions, RetireOptions } from "./arguments.ts";
 import { chooseExitCode, failWith } from "./exitCode.ts";
 import { type CliEnvironment, exitCodes } from "./model.ts";

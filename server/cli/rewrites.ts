@@ -2,12 +2,10 @@
 import { isDeepStrictEqual } from "node:util";
 import { applyEdits } from "../../shared/manifest/applyEdits.ts";
 import { rangesTouch, type TextEdit } from "../../shared/manifest/model.ts";
-import { getErrorCode, readRegularFile } from "../io/files/regularFile.ts";
-import { encodeLikeOriginal } from "../io/files/textEncoding.ts";
+import { encodeLikeOriginal, getErrorCode, readRegularFile } from "../io/files/public.ts";
 import { writeAtomically } from "../io/files/writeAtomically.ts";
-import { redactForCodeFrames } from "../unit/plan/redactValues.ts";
-import type { ObjectFinding, PlanFinding } from "../unit/types/findings.ts";
-import type { FileRewrite, Plan } from "../unit/types/plan.ts";
+import { redactForCodeFrames } from "../unit/plan/public.ts";
+import type { FileRewrite, ObjectFinding, Plan, PlanFinding } from "../unit/types/public.ts";
 import { type DiffSide, printUnifiedDiff } from "./unifiedDiff.ts";
 
 interface MergedRewrites {

@@ -2,10 +2,8 @@
 
 import path from "node:path";
 import { formatList } from "../../shared/ownership/words.ts";
-import { listKustomizationFiles } from "../repository/catalog/renderings.ts";
-import { createKustomizationUnit } from "../repository/catalog/units.ts";
-import { helmfileDiscovery } from "../repository/deployers/helmfile/discovery.ts";
-import { hasKustomization } from "../repository/deployers/sourceFolders.ts";
+import { createKustomizationUnit, listKustomizationFiles } from "../repository/catalog/public.ts";
+import { hasKustomization, helmfileDiscovery } from "../repository/deployers/public.ts";
 import type { CheckOptions } from "./arguments.ts";
 import { resolveReleaseFromFlags } from "./chart.ts";
 import { describeUnreadable, type InputReadOptions, readInputs } from "./inputs.ts";

@@ -10,26 +10,26 @@ import {
   type Severity,
 } from "../../shared/ownership/finding.ts";
 import { findMostCommonString, formatCount, formatObjectKey } from "../../shared/ownership/words.ts";
-import { namespaceMissing } from "../checks/rules/validity/namespaces.ts";
-import { unknownKind } from "../checks/rules/validity/unknownKind.ts";
-import type { SourceLocation } from "../repository/deployers/applyUnit.ts";
-import { getSubject } from "../unit/plan/dataLoss.ts";
-import { isDeferred } from "../unit/plan/fate.ts";
-import { foldProblems } from "../unit/plan/foldProblems.ts";
-import type { FindingOccurrence } from "../unit/plan/listedFindings.ts";
-import { describeOpenChanges, selectUncountedFiles } from "../unit/plan/openChanges.ts";
-import { describeOutOfScope } from "../unit/plan/scope.ts";
+import { namespaceMissing, unknownKind } from "../checks/rules/public.ts";
+import type { SourceLocation } from "../repository/deployers/public.ts";
 import {
   describeDeferredChanges,
+  describeOpenChanges,
+  describeOutOfScope,
+  describeUnit,
+  type FindingOccurrence,
+  foldProblems,
   formatActionCounts,
+  getSubject,
+  isDeferred,
   listReasonsNotChecked,
   listSentObjects,
+  listVerdictLines,
+  selectUncountedFiles,
   summarize,
   willUnitFail,
-} from "../unit/plan/summary.ts";
-import { describeUnit, listVerdictLines } from "../unit/plan/verdicts.ts";
-import type { PlanFinding } from "../unit/types/findings.ts";
-import type { Plan, PlannedObject } from "../unit/types/plan.ts";
+} from "../unit/plan/public.ts";
+import type { Plan, PlanFinding, PlannedObject } from "../unit/types/public.ts";
 import { formatCodeFrame } from "./codeFrame.ts";
 import { countRunTotals, type PlanRun } from "./model.ts";
 import { sanitizeLine } from "./printable.ts";

@@ -1,6 +1,6 @@
 /** What `fix --unowned` prints below its diff. */
-import { describeWhatNewClusterLacks } from "../checks/fixes/unowned/unownedFields.ts";
-import type { FileRewrite } from "../unit/types/plan.ts";
+import { describeWhatNewClusterLacks } from "../checks/fixes/public.ts";
+import type { FileRewrite } from "../unit/types/public.ts";
 import type { PlanRun } from "./model.ts";
 
 export function describeUnownedFields({ plans, getFileName }: PlanRun, rewrites: readonly FileRewrite[]): readonly string[] {

@@ -2,14 +2,17 @@
 
 import path from "node:path";
 import { defaultSettings, settings } from "../../shared/settings.ts";
-import type { WorkspaceOptions } from "../commit/planner/workspaces.ts";
+import type { WorkspaceOptions } from "../commit/planner/public.ts";
 import type { Cluster } from "../io/cluster/ports.ts";
-import type { WorkspaceFilesOptions } from "../io/files/files.ts";
-import { findRepositoryRoot, isWithin } from "../io/files/findFiles.ts";
-import { manifestExtensions } from "../io/files/inputNames.ts";
-import { findProgramOutsideRoots } from "../io/files/programs/findProgram.ts";
-import { toolPathEnvVariables } from "../io/files/programs/findTool.ts";
-import { findStats } from "../io/files/regularFile.ts";
+import {
+  findProgramOutsideRoots,
+  findRepositoryRoot,
+  findStats,
+  isWithin,
+  manifestExtensions,
+  toolPathEnvVariables,
+  type WorkspaceFilesOptions,
+} from "../io/files/public.ts";
 import type { CheckOptions } from "./arguments.ts";
 import { createCliSourceResolver } from "./fetchFlags.ts";
 import type { CliEnvironment } from "./model.ts";

@@ -2,9 +2,8 @@
 import { printJson } from "../../shared/fieldpath/json.ts";
 import { printPath } from "../../shared/fieldpath/printPath.ts";
 import type { Value } from "../../shared/fieldpath/value.ts";
-import { describeChangedFields, type WriteExplanation } from "../checks/printers/explainWrite.ts";
-import { replaceMaskedSecretValues } from "../checks/printers/liveObject.ts";
-import type { ExplainedWrite } from "../unit/types/session.ts";
+import { describeChangedFields, replaceMaskedSecretValues, type WriteExplanation } from "../checks/printers/public.ts";
+import type { ExplainedWrite } from "../unit/types/public.ts";
 import type { CheckOptions } from "./arguments.ts";
 import { type JsonManager, toJsonManager } from "./jsonReport.ts";
 import { printSafeJson, sanitizeLine } from "./printable.ts";

@@ -6,11 +6,9 @@
 import { groupBy, memoize } from "../../shared/fieldpath/collections.ts";
 import { composeFindingHeadline } from "../../shared/ownership/finding.ts";
 import { formatCount, formatList } from "../../shared/ownership/words.ts";
-import { namespaceMissing } from "../checks/rules/validity/namespaces.ts";
-import { unknownKind } from "../checks/rules/validity/unknownKind.ts";
-import type { FindingOccurrence } from "../unit/plan/listedFindings.ts";
-import { listFindings, listSentObjects, type SentObject } from "../unit/plan/summary.ts";
-import type { Plan } from "../unit/types/plan.ts";
+import { namespaceMissing, unknownKind } from "../checks/rules/public.ts";
+import { type FindingOccurrence, listFindings, listSentObjects, type SentObject } from "../unit/plan/public.ts";
+import type { Plan } from "../unit/types/public.ts";
 import type { FindingGroup } from "./reports/findingGroups.ts";
 
 /** With fewer objects or units, a new application is as likely as the wrong cluster. */

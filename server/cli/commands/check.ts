@@ -1,7 +1,7 @@
 /** The `check` command: reports why and where applying these files would fail. */
 
 import path from "node:path";
-import { getErrorCode } from "../../io/files/regularFile.ts";
+import { getErrorCode } from "../../io/files/public.ts";
 import { writeAtomically } from "../../io/files/writeAtomically.ts";
 import type { CheckOptions } from "../arguments.ts";
 import { planFlags } from "../ciFlags.ts";

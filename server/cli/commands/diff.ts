@@ -1,5 +1,5 @@
 /** `diff`: what an apply would change, computed with read access only. */
-import { countActions } from "../../unit/plan/summary.ts";
+import { countActions } from "../../unit/plan/public.ts";
 import type { CheckOptions } from "../arguments.ts";
 import { planFlags } from "../ciFlags.ts";
 import { chooseExitCode } from "../exitCode.ts";

@@ -1,7 +1,7 @@
 /** The `explain-write` command: predicts how a write request would change a live object and its field ownership. */
 
 import { deriveManagerFromUserAgent, type WriteRequest } from "../../../shared/ownership/writes/predictWrite.ts";
-import { parseRequestBody } from "../../unit/queries/writes.ts";
+import { parseRequestBody } from "../../unit/queries/public.ts";
 import type { CheckOptions, ClusterOptions } from "../arguments.ts";
 import { failWith } from "../exitCode.ts";
 import { clusterFlags, createOutputFlags, managerFlags } from "../flagGroups.ts";

@@ -1,5 +1,5 @@
 /** The `extract` command: prints a manifest of the fields that one field manager owns in a live object. */
-import { extractManifestOfManager } from "../../checks/printers/extractManifest.ts";
+import { extractManifestOfManager } from "../../checks/printers/public.ts";
 import { type CliCommand, UsageError } from "../flags.ts";
 import { type LiveObjectOptions, liveObjectFlags, readLiveObjects } from "../liveObjects.ts";
 import { exitCodes } from "../model.ts";

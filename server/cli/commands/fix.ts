@@ -3,8 +3,8 @@
  * a diff, and edits the files with `--write`.
  */
 import { formatCount } from "../../../shared/ownership/words.ts";
-import { countActions, listFindings } from "../../unit/plan/summary.ts";
-import type { FileRewrite } from "../../unit/types/plan.ts";
+import { countActions, listFindings } from "../../unit/plan/public.ts";
+import type { FileRewrite } from "../../unit/types/public.ts";
 import { type CheckOptions, defaultCheckOptions } from "../arguments.ts";
 import { chooseExitCode, failWith } from "../exitCode.ts";
 import { applyMethodFlags, clusterFlags, colorFlags, inputFlags, managerFlags } from "../flagGroups.ts";

@@ -1,7 +1,6 @@
 /** The `migrate` command: previews the migration to server-side apply, or with `--retire` that from another tool, and prints its commands. */
 
 import { formatObjectKey } from "../../../shared/ownership/words.ts";
-import { writeUndoScript } from "../../commit/migrate/commands.ts";
 import {
   describeUndo,
   formatMigrationPlan,
@@ -9,9 +8,10 @@ import {
   type MigrationPlan,
   mergeMigrationPlans,
   planMigration,
-} from "../../commit/migrate/plan.ts";
-import { estimatedRemovalsNote } from "../../unit/plan/planFile.ts";
-import type { Plan } from "../../unit/types/plan.ts";
+  writeUndoScript,
+} from "../../commit/migrate/public.ts";
+import { estimatedRemovalsNote } from "../../unit/plan/public.ts";
+import type { Plan } from "../../unit/types/public.ts";
 import { defaultCheckOptions, type MigrateOptions } from "../arguments.ts";
 import { chooseExitCode, failWith } from "../exitCode.ts";
 import { applyMethodFlags, clusterFlags, colorFlags, createOutputFlags, inputFlags, managerFlags, strictFlags } from "../flagGroups.ts";

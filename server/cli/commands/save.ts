@@ -4,7 +4,7 @@
 import { statSync } from "node:fs";
 import path from "node:path";
 import { formatCount } from "../../../shared/ownership/words.ts";
-import { getErrorCode } from "../../io/files/regularFile.ts";
+import { getErrorCode } from "../../io/files/public.ts";
 import { writeAtomically } from "../../io/files/writeAtomically.ts";
 import { type CheckOptions, defaultCheckOptions } from "../arguments.ts";
 import { chooseExitCode, failWith } from "../exitCode.ts";

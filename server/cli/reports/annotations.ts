@@ -6,14 +6,17 @@ import { printPath } from "../../../shared/fieldpath/printPath.ts";
 import type { Position } from "../../../shared/manifest/lineIndex.ts";
 import { composeMessageWithCommand, type Severity } from "../../../shared/ownership/finding.ts";
 import { formatObjectKey } from "../../../shared/ownership/words.ts";
-import { getDisplayName, toSlashes } from "../../io/files/findFiles.ts";
-import type { NotCheckedReason, SourceLocation } from "../../repository/deployers/applyUnit.ts";
-import { getSubject } from "../../unit/plan/dataLoss.ts";
-import { foldProblems } from "../../unit/plan/foldProblems.ts";
-import { describeOtherClusters, isForOtherCluster } from "../../unit/plan/otherCluster.ts";
-import { describeOutOfScope, listOutOfScope } from "../../unit/plan/scope.ts";
-import type { PlanFinding } from "../../unit/types/findings.ts";
-import type { Plan, PlannedObject } from "../../unit/types/plan.ts";
+import { getDisplayName, toSlashes } from "../../io/files/public.ts";
+import type { NotCheckedReason, SourceLocation } from "../../repository/deployers/public.ts";
+import {
+  describeOtherClusters,
+  describeOutOfScope,
+  foldProblems,
+  getSubject,
+  isForOtherCluster,
+  listOutOfScope,
+} from "../../unit/plan/public.ts";
+import type { Plan, PlanFinding, PlannedObject } from "../../unit/types/public.ts";
 import type { PlanRun } from "../model.ts";
 import { sanitizeLine } from "../printable.ts";
 import { describeWrongCluster } from "../wrongCluster.ts";

@@ -1,7 +1,7 @@
 /** Lists the changed files that were not checked, and the changes that no apply carries out, for each format of the report. */
 import { createHash } from "node:crypto";
 import { groupBy } from "../../../shared/fieldpath/collections.ts";
-import { describeFileChange, describeUnappliedChange, selectListedFiles, selectUncountedFiles } from "../../unit/plan/openChanges.ts";
+import { describeFileChange, describeUnappliedChange, selectListedFiles, selectUncountedFiles } from "../../unit/plan/public.ts";
 import type { PlanRun } from "../model.ts";
 import { sanitizeLine } from "../printable.ts";
 import { type CiAnnotation, notCheckedCode, toRepositoryPath } from "./annotations.ts";

@@ -1,9 +1,8 @@
 /** Groups the findings that have one cause, such as a missing CRD, so that reports for people show each cause once. */
 
 import { groupBy } from "../../../shared/fieldpath/collections.ts";
-import { type FindingOccurrence, listOccurrences } from "../../unit/plan/listedFindings.ts";
-import type { PlanFinding } from "../../unit/types/findings.ts";
-import type { Plan } from "../../unit/types/plan.ts";
+import { type FindingOccurrence, listOccurrences } from "../../unit/plan/public.ts";
+import type { Plan, PlanFinding } from "../../unit/types/public.ts";
 
 /** The first occurrence stands for the group. */
 export type FindingGroup = readonly [FindingOccurrence, ...FindingOccurrence[]];

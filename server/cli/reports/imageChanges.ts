@@ -1,6 +1,6 @@
 /** The images that an apply changes, which a reviewer wants to see before any diff. */
 import { isList, isMap, stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
-import type { InputChange } from "../../unit/types/plan.ts";
+import type { InputChange } from "../../unit/types/public.ts";
 
 /** Lists each change as "registry/web:1.0 → 1.1". Covers pods, custom resources with an `image`, and the usual values of a chart. */
 export function listImageChanges(before: Value | undefined, after: Value | undefined, key = ""): readonly string[] {

@@ -6,18 +6,31 @@
 import { groupBy } from "../../../shared/fieldpath/collections.ts";
 import { composeAdviceWithCommand, composeFindingHeadline } from "../../../shared/ownership/finding.ts";
 import { formatCount, formatObjectKey } from "../../../shared/ownership/words.ts";
-import { invalidValues } from "../../checks/rules/deployment/invalidValues.ts";
-import { brokenReference, predecessorCollision } from "../../checks/rules/deployment/references.ts";
-import { removesObject } from "../../checks/rules/removals/removesObject.ts";
-import { podResources, podSecurity } from "../../checks/rules/validity/podAdmission.ts";
-import { findRestatedLosses, getSubject, isCertainLoss, losesData } from "../../unit/plan/dataLoss.ts";
-import type { FindingOccurrence } from "../../unit/plan/listedFindings.ts";
-import { describeOpenChanges } from "../../unit/plan/openChanges.ts";
-import { describeOtherClusters } from "../../unit/plan/otherCluster.ts";
-import { describeOutOfScope } from "../../unit/plan/scope.ts";
-import { countActions, describeDeferredChanges, formatActionCounts, listFindings, summarize } from "../../unit/plan/summary.ts";
-import { groupUnitsByVerdict } from "../../unit/plan/verdicts.ts";
-import type { Plan } from "../../unit/types/plan.ts";
+import {
+  brokenReference,
+  invalidValues,
+  podResources,
+  podSecurity,
+  predecessorCollision,
+  removesObject,
+} from "../../checks/rules/public.ts";
+import {
+  countActions,
+  describeDeferredChanges,
+  describeOpenChanges,
+  describeOtherClusters,
+  describeOutOfScope,
+  type FindingOccurrence,
+  findRestatedLosses,
+  formatActionCounts,
+  getSubject,
+  groupUnitsByVerdict,
+  isCertainLoss,
+  listFindings,
+  losesData,
+  summarize,
+} from "../../unit/plan/public.ts";
+import type { Plan } from "../../unit/types/public.ts";
 import type { CheckOptions } from "../arguments.ts";
 import type { PlanRun } from "../model.ts";
 import { describeFailures } from "../textReport.ts";

@@ -1,7 +1,7 @@
 /** The diffs of a pull request comment. A change that several objects share is shown once. */
 
 import { groupBy, memoize } from "../../../shared/fieldpath/collections.ts";
-import type { PlanAction } from "../../unit/types/plan.ts";
+import type { PlanAction } from "../../unit/types/public.ts";
 import { type DiffBlock, printBlocks } from "./diffBlocks.ts";
 import { fold, listFirst, toCodeBlock, toCodeElement, toCodeSpan } from "./markdownText.ts";
 import type { ObjectDiff } from "./objectDiffs.ts";

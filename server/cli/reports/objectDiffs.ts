@@ -3,11 +3,10 @@
 import { dirname } from "node:path";
 import { printPath } from "../../../shared/fieldpath/printPath.ts";
 import { formatObjectKey } from "../../../shared/ownership/words.ts";
-import { listFieldOwners } from "../../checks/printers/fieldOwners.ts";
-import { type PrintedObjectYaml, printBeforeAndAfter } from "../../checks/printers/stateDiff.ts";
-import { toSlashes } from "../../io/files/findFiles.ts";
-import { isDeferred, isUncertain } from "../../unit/plan/fate.ts";
-import type { BeforeAfterStates, InputChange, Plan, PlanAction, PlannedObject } from "../../unit/types/plan.ts";
+import { listFieldOwners, type PrintedObjectYaml, printBeforeAndAfter } from "../../checks/printers/public.ts";
+import { toSlashes } from "../../io/files/public.ts";
+import { isDeferred, isUncertain } from "../../unit/plan/public.ts";
+import type { BeforeAfterStates, InputChange, Plan, PlanAction, PlannedObject } from "../../unit/types/public.ts";
 import type { PlanRequest } from "../planInputs.ts";
 import { sanitizeLine } from "../printable.ts";
 import { type DiffSide, listDiffLines, printUnifiedDiff } from "../unifiedDiff.ts";

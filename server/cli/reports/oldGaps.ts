@@ -1,6 +1,6 @@
 /** What the base left unchecked too, and the change does not touch. A comment has one line for all of it, since it is the same in each. */
 
-import type { Plan } from "../../unit/types/plan.ts";
+import type { Plan } from "../../unit/types/public.ts";
 import type { PlanRun } from "../model.ts";
 import { listFirst } from "./markdownText.ts";
 import { listTitles } from "./places.ts";

@@ -2,8 +2,8 @@
 
 import { groupBy } from "../../../shared/fieldpath/collections.ts";
 import { asMap, isMap, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
-import { getIdentityWithoutHash } from "../../repository/deployers/inventory.ts";
-import type { PlannedObject } from "../../unit/types/plan.ts";
+import { getIdentityWithoutHash } from "../../repository/deployers/public.ts";
+import type { PlannedObject } from "../../unit/types/public.ts";
 
 const trackingKeyPattern = /^(?:kustomize\.toolkit\.fluxcd\.io\/name(?:space)?|argocd\.argoproj\.io\/tracking-id)$/;
 

@@ -18,7 +18,7 @@ import { diffOwnership, type OwnerFieldDiff } from "../../../shared/ownership/fi
 import { type DifferingField, splitDifference } from "../../../shared/ownership/fields/valueDifferences.ts";
 import type { LiveObject } from "../../../shared/ownership/snapshot.ts";
 import type { SchemaType } from "../../../shared/schema/model.ts";
-import { toStoredEntries } from "../../checks/printers/fieldOwners.ts";
+import { toStoredEntries } from "../../checks/printers/public.ts";
 
 export type Manager = OwnerFieldDiff["who"];
 

@@ -2,7 +2,7 @@
 import { printJson } from "../../../shared/fieldpath/json.ts";
 import { printPath } from "../../../shared/fieldpath/printPath.ts";
 import { isCollection, mapChildren, type Value } from "../../../shared/fieldpath/value.ts";
-import { escapeInvisibleCharacters } from "../../checks/printers/invisible.ts";
+import { escapeInvisibleCharacters } from "../../checks/printers/public.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";
 import { toJsonManager } from "../jsonReport.ts";
 import { describeSecretValues, describeWatchEvent } from "./eventText.ts";

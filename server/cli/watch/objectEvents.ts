@@ -7,7 +7,7 @@ import type { LiveLookupResult } from "../../../shared/ownership/snapshot.ts";
 import { getUid } from "../../../shared/ownership/text/kubectlCommands.ts";
 import type { SchemaType } from "../../../shared/schema/model.ts";
 import type { ObjectReadResult } from "../../io/cluster/ports.ts";
-import { decodeClusterAnswer, hasOlderResourceVersion, isSameAnswer } from "../../unit/liveState/liveAnswers.ts";
+import { decodeClusterAnswer, hasOlderResourceVersion, isSameAnswer } from "../../unit/liveState/public.ts";
 import { attributeChanges, type Manager, type OwnerChange, type ValueChange } from "./attribution.ts";
 import { createFightTracker, type Fight } from "./fights.ts";
 

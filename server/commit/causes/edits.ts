@@ -7,8 +7,8 @@ import { computeSpanningEdit } from "../../../shared/manifest/applyEdits.ts";
 import { endOfLine, startOfLine } from "../../../shared/manifest/lineIndex.ts";
 import type { Range } from "../../../shared/manifest/model.ts";
 import type { KeyPath } from "../../../shared/manifest/setValue.ts";
-import { fieldAt, parseLocatedObjects } from "../../repository/deployers/locatedFields.ts";
-import { getFields, type LocatedValue, listItems, locateValue, parseIfValid } from "../../repository/render/locatedValues.ts";
+import { fieldAt, parseLocatedObjects } from "../../repository/deployers/public.ts";
+import { getFields, type LocatedValue, listItems, locateValue, parseIfValid } from "../../repository/render/public.ts";
 
 /** A value that was added, changed or removed. Its values may be secret: they are compared, and never shown. */
 export interface Edit {

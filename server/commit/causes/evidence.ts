@@ -2,9 +2,9 @@
 import path from "node:path";
 import { listScalarTexts, stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";
-import { kustomizationNames } from "../../io/files/index/kustomization.ts";
-import { isProjectKind } from "../../repository/deployers/registry.ts";
-import type { PlanFinding } from "../../unit/types/findings.ts";
+import { kustomizationNames } from "../../io/files/public.ts";
+import { isProjectKind } from "../../repository/deployers/public.ts";
+import type { PlanFinding } from "../../unit/types/public.ts";
 import type { Edit } from "./edits.ts";
 
 export interface Deletion {

@@ -4,12 +4,10 @@ import { getOrCompute, memoize } from "../../../shared/fieldpath/collections.ts"
 import { stringAt } from "../../../shared/fieldpath/value.ts";
 import type { ObjectName } from "../../../shared/ownership/finding.ts";
 import { formatObjectKey } from "../../../shared/ownership/words.ts";
-import { losesClaims } from "../../checks/rules/removals/losesClaims.ts";
-import { isWithin } from "../../io/files/findFiles.ts";
-import type { ApplyUnit } from "../../repository/deployers/applyUnit.ts";
-import type { PlanFinding } from "../../unit/types/findings.ts";
-import type { PlannedObject, PredictedUnit } from "../../unit/types/plan.ts";
-import type { FixStep, KeepRemedy, LossRemedies } from "../../unit/types/remedies.ts";
+import { losesClaims } from "../../checks/rules/public.ts";
+import { isWithin } from "../../io/files/public.ts";
+import type { ApplyUnit } from "../../repository/deployers/public.ts";
+import type { FixStep, KeepRemedy, LossRemedies, PlanFinding, PlannedObject, PredictedUnit } from "../../unit/types/public.ts";
 import type { Edit } from "./edits.ts";
 import { type Cause, type ChangeSinceBase, isAt } from "./findCause.ts";
 import { renderFormerUnit } from "./formerUnit.ts";

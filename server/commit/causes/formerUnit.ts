@@ -2,8 +2,8 @@
 
 import { readObjectKey } from "../../../shared/manifest/objectKey.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";
-import { toWorkingTreePath } from "../../io/files/mounts.ts";
-import type { ApplyUnit } from "../../repository/deployers/applyUnit.ts";
+import { toWorkingTreePath } from "../../io/files/public.ts";
+import type { ApplyUnit } from "../../repository/deployers/public.ts";
 import type { Sides } from "../changes/changedInputs.ts";
 
 /** Its paths are those of the working tree. */

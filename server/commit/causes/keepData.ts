@@ -6,9 +6,9 @@ import { endOfLine, startOfLine } from "../../../shared/manifest/lineIndex.ts";
 import { setValueInYamlText } from "../../../shared/manifest/setValue.ts";
 import type { Protection } from "../../../shared/ownership/applyPolicy.ts";
 import type { ObjectName } from "../../../shared/ownership/finding.ts";
-import type { SourceLocation } from "../../repository/deployers/applyUnit.ts";
-import { type LocatedValue, locateValue } from "../../repository/render/locatedValues.ts";
-import type { FixStep, KeepRemedy } from "../../unit/types/remedies.ts";
+import type { SourceLocation } from "../../repository/deployers/public.ts";
+import { type LocatedValue, locateValue } from "../../repository/render/public.ts";
+import type { FixStep, KeepRemedy } from "../../unit/types/public.ts";
 import { parseDocuments } from "./edits.ts";
 
 /** `text` is the present text of `file`, which defined the object before the change; undefined if it has been deleted. */

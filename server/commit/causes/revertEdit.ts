@@ -8,7 +8,7 @@ import { isCollection, isList, isMap, type Value } from "../../../shared/fieldpa
 import { computeSpanningEdit } from "../../../shared/manifest/applyEdits.ts";
 import { type KeyPath, setValueInYamlText, valueAtKeyPath, withValueAtKeyPath } from "../../../shared/manifest/setValue.ts";
 import { detectNewline } from "../../../shared/manifest/writeValues.ts";
-import { getFields, type LocatedValue, listItems, locateValue } from "../../repository/render/locatedValues.ts";
+import { getFields, type LocatedValue, listItems, locateValue } from "../../repository/render/public.ts";
 import { type Edit, parseDocuments } from "./edits.ts";
 import { deleteEntry, type Entry, type Gap, insertEntry, replaceEntry, restoreGap } from "./entryLines.ts";
 

@@ -3,10 +3,8 @@
 import path from "node:path";
 import { equalValues } from "../../../shared/fieldpath/compare.ts";
 import { listScalarTexts, stringAt, type Value } from "../../../shared/fieldpath/value.ts";
-import { isWithin } from "../../io/files/findFiles.ts";
-import { kustomizationNames } from "../../io/files/index/kustomization.ts";
-import { pathExistsSync } from "../../io/files/regularFile.ts";
-import type { FileChanges } from "../../unit/types/remedies.ts";
+import { isWithin, kustomizationNames, pathExistsSync } from "../../io/files/public.ts";
+import type { FileChanges } from "../../unit/types/public.ts";
 import type { FormerTexts } from "../placement/unitEvidence.ts";
 import { type Edit, listEdits, parseDocuments } from "./edits.ts";
 import { revertEdit } from "./revertEdit.ts";

@@ -8,14 +8,17 @@ import { couldBeManifest } from "../../../shared/manifest/couldBeManifest.ts";
 import { isLockedByGitCrypt } from "../../../shared/manifest/gitCrypt.ts";
 import { isLfsPointer } from "../../../shared/manifest/gitLfs.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";
-import { couldBeDeploymentInput, hasDeploymentInputName } from "../../io/files/deploymentInputs.ts";
-import { toMountPath } from "../../io/files/mounts.ts";
-import { findInputRefusal } from "../../io/files/readPolicy.ts";
-import { findStats, readTextFile } from "../../io/files/regularFile.ts";
-import { type ApplyUnit, getRepositoryRelativeName, type NotCheckedReason } from "../../repository/deployers/applyUnit.ts";
-import { willUnitFail } from "../../unit/plan/summary.ts";
-import type { ChangedFile } from "../../unit/types/changedFiles.ts";
-import type { FileAccountRequest, Plan, PlanAction, PlannedObject } from "../../unit/types/plan.ts";
+import {
+  couldBeDeploymentInput,
+  findInputRefusal,
+  findStats,
+  hasDeploymentInputName,
+  readTextFile,
+  toMountPath,
+} from "../../io/files/public.ts";
+import { type ApplyUnit, getRepositoryRelativeName, type NotCheckedReason } from "../../repository/deployers/public.ts";
+import { willUnitFail } from "../../unit/plan/public.ts";
+import type { ChangedFile, FileAccountRequest, Plan, PlanAction, PlannedObject } from "../../unit/types/public.ts";
 import { flatMapUnits } from "../planner/concurrency.ts";
 import type { UnitTree } from "../selection/unitTree.ts";
 import type { UnitChanges } from "./affectedUnits.ts";

@@ -5,15 +5,9 @@
 import path from "node:path";
 import { getOrCompute } from "../../../shared/fieldpath/collections.ts";
 import { stringAt, type Value } from "../../../shared/fieldpath/value.ts";
-import { isWithin } from "../../io/files/findFiles.ts";
-import { formatKindNamespaceName } from "../../io/files/index/indexedFile.ts";
-import { toMountPath, toWorkingTreePath } from "../../io/files/mounts.ts";
-import { projectConfigName } from "../../io/files/projectConfig.ts";
-import { listUnitAndAncestors } from "../../repository/catalog/unitFinder.ts";
-import { createDeclaredUnit, getUnitEntryFile } from "../../repository/catalog/units.ts";
-import type { ApplyUnit } from "../../repository/deployers/applyUnit.ts";
-import { getSettingsObjectKeys, isProjectKind } from "../../repository/deployers/registry.ts";
-import { getToolProfile } from "../../repository/deployers/tools.ts";
+import { formatKindNamespaceName, isWithin, projectConfigName, toMountPath, toWorkingTreePath } from "../../io/files/public.ts";
+import { createDeclaredUnit, getUnitEntryFile, listUnitAndAncestors } from "../../repository/catalog/public.ts";
+import { type ApplyUnit, getSettingsObjectKeys, getToolProfile, isProjectKind } from "../../repository/deployers/public.ts";
 import { type BuiltUnit, buildUnit, getOrAddSelection, traverseUnits, type UnitTree } from "../selection/unitTree.ts";
 import { type BuildRecords, createBuildRecords } from "./buildRecords.ts";
 import { createFileClosure, createTextLoader, type FileClosure, hasChangedInput, listUnitPaths, type Sides } from "./changedInputs.ts";

@@ -2,18 +2,19 @@
 
 import { getOrCompute, memoize } from "../../../shared/fieldpath/collections.ts";
 import { formatObjectKey } from "../../../shared/ownership/words.ts";
-import { projectConfigName } from "../../io/files/projectConfig.ts";
-import type { ApplyUnit } from "../../repository/deployers/applyUnit.ts";
-import { describeController } from "../../repository/deployers/deployer.ts";
-import { indexObjectKeys } from "../../repository/deployers/inventory.ts";
-import { createUnitFinding } from "../../unit/builds/unitFindings.ts";
-import { isForOtherCluster } from "../../unit/plan/otherCluster.ts";
-import { markPreexisting, mayBePreexisting } from "../../unit/plan/preexisting.ts";
-import { runUnit } from "../../unit/plan/runUnit.ts";
-import { listFindings, willUnitFail } from "../../unit/plan/summary.ts";
-import { toPlan } from "../../unit/plan/toPlan.ts";
-import type { UnitFinding } from "../../unit/types/findings.ts";
-import type { OwnershipService, Plan, PredictedUnit } from "../../unit/types/plan.ts";
+import { projectConfigName } from "../../io/files/public.ts";
+import { type ApplyUnit, describeController, indexObjectKeys } from "../../repository/deployers/public.ts";
+import { createUnitFinding } from "../../unit/builds/public.ts";
+import {
+  isForOtherCluster,
+  listFindings,
+  markPreexisting,
+  mayBePreexisting,
+  runUnit,
+  toPlan,
+  willUnitFail,
+} from "../../unit/plan/public.ts";
+import type { OwnershipService, Plan, PredictedUnit, UnitFinding } from "../../unit/types/public.ts";
 import { withNote } from "../ordering/model.ts";
 import { flatMapUnits } from "../planner/concurrency.ts";
 import { planSelectedUnit } from "../planner/planSelection.ts";

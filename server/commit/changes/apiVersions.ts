@@ -2,11 +2,11 @@
 import { asMap, withEntry } from "../../../shared/fieldpath/value.ts";
 import { bundledKubernetesVersion, isBuiltInKind, listBundledKinds } from "../../../shared/schema/bundled.ts";
 import { getApiGroup } from "../../../shared/schema/kindNames.ts";
-import { unknownKind } from "../../checks/rules/validity/unknownKind.ts";
+import { unknownKind } from "../../checks/rules/public.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";
-import { getObjectId } from "../../repository/deployers/objectId.ts";
-import { createObjectFinding, withFinding } from "../../unit/plan/linkedObjects.ts";
-import type { PlannedObject, PredictedUnit } from "../../unit/types/plan.ts";
+import { getObjectId } from "../../repository/deployers/public.ts";
+import { createObjectFinding, withFinding } from "../../unit/plan/public.ts";
+import type { PlannedObject, PredictedUnit } from "../../unit/types/public.ts";
 import type { UnitTree } from "../selection/unitTree.ts";
 import type { ObjectVersion, ObjectVersions } from "./objectVersions.ts";
 import { withRenderedDiff } from "./renderedDiff.ts";

@@ -2,10 +2,9 @@
 import path from "node:path";
 import { getOrCompute, groupByEachKey } from "../../../shared/fieldpath/collections.ts";
 import { couldBeManifest } from "../../../shared/manifest/couldBeManifest.ts";
-import { listFolderAndAncestors, toSlashes } from "../../io/files/findFiles.ts";
-import { toWorkingTreePath } from "../../io/files/mounts.ts";
-import type { RenderedUnit } from "../../repository/catalog/renderings.ts";
-import type { ApplyUnit } from "../../repository/deployers/applyUnit.ts";
+import { listFolderAndAncestors, toSlashes, toWorkingTreePath } from "../../io/files/public.ts";
+import type { RenderedUnit } from "../../repository/catalog/public.ts";
+import type { ApplyUnit } from "../../repository/deployers/public.ts";
 import { type BuiltUnit, buildUnit, getOrAddSelection, type UnitTree } from "../selection/unitTree.ts";
 import { indexLinks, type Sides } from "./changedInputs.ts";
 import { type ObjectVersions, pairObjects } from "./objectVersions.ts";

@@ -5,15 +5,20 @@ import { isList, isMap, listScalars, stringAt, stringsAt, type Value } from "../
 import { couldBeManifest } from "../../../shared/manifest/couldBeManifest.ts";
 import { isLockedByGitCrypt } from "../../../shared/manifest/gitCrypt.ts";
 import { isLfsPointer } from "../../../shared/manifest/gitLfs.ts";
-import { isWithin, listFolderAndAncestors } from "../../io/files/findFiles.ts";
-import { joinWithin, pathExists } from "../../io/files/git/repository.ts";
-import type { Revision } from "../../io/files/git/revision.ts";
-import { kustomizationNames } from "../../io/files/index/kustomization.ts";
-import { listDeclaredPaths } from "../../io/files/index/repositoryIndex.ts";
-import { toMountPath, toWorkingTreePath } from "../../io/files/mounts.ts";
-import { findStats, resolveRealPath } from "../../io/files/regularFile.ts";
-import type { ApplyUnit } from "../../repository/deployers/applyUnit.ts";
-import { hasKustomization } from "../../repository/deployers/sourceFolders.ts";
+import {
+  findStats,
+  isWithin,
+  joinWithin,
+  kustomizationNames,
+  listDeclaredPaths,
+  listFolderAndAncestors,
+  pathExists,
+  type Revision,
+  resolveRealPath,
+  toMountPath,
+  toWorkingTreePath,
+} from "../../io/files/public.ts";
+import { type ApplyUnit, hasKustomization } from "../../repository/deployers/public.ts";
 import type { UnitTree } from "../selection/unitTree.ts";
 
 /** The two sides of a change. Unless stated otherwise, paths are those of the working tree. */

@@ -3,10 +3,9 @@ import { equalValues } from "../../../shared/fieldpath/compare.ts";
 import { printJson } from "../../../shared/fieldpath/json.ts";
 import { isMap, stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
 import { randomInputName } from "../../../shared/ownership/renderFacts.ts";
-import type { Revision } from "../../io/files/git/revision.ts";
-import { toMountPath } from "../../io/files/mounts.ts";
-import type { RenderedUnit } from "../../repository/catalog/renderings.ts";
-import type { RenderedObject, Rendering } from "../../repository/render/model.ts";
+import { type Revision, toMountPath } from "../../io/files/public.ts";
+import type { RenderedUnit } from "../../repository/catalog/public.ts";
+import type { RenderedObject, Rendering } from "../../repository/render/public.ts";
 
 /** Whether the two renderings would give different plans. */
 export function haveOtherOutput(before: RenderedUnit, after: RenderedUnit, revision: Revision): boolean {

@@ -1,10 +1,15 @@
 /** Tells which changed files are only documentation, so that they do not count as inputs of a unit that cannot be rendered. */
 import path from "node:path";
 import { getOrCompute } from "../../../shared/fieldpath/collections.ts";
-import { hasDocumentationName } from "../../io/files/deploymentInputs.ts";
-import { findMatchingFiles, isWithin, listFolderAndAncestors } from "../../io/files/findFiles.ts";
-import { pathExists, readTextWithin } from "../../io/files/git/repository.ts";
-import { getRepositoryRelativeName } from "../../repository/deployers/applyUnit.ts";
+import {
+  findMatchingFiles,
+  hasDocumentationName,
+  isWithin,
+  listFolderAndAncestors,
+  pathExists,
+  readTextWithin,
+} from "../../io/files/public.ts";
+import { getRepositoryRelativeName } from "../../repository/deployers/public.ts";
 import { listIncludingFolders, type Sides } from "./changedInputs.ts";
 
 /** Leaves out a file that a kustomization includes, and one of a chart that reads its own files. */

@@ -2,11 +2,9 @@
 
 import { isList, isMap, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
 import { readDocumentsAsKubectl } from "../../../shared/manifest/kubectlValues.ts";
-import { readTextWithin } from "../../io/files/git/repository.ts";
-import type { Revision } from "../../io/files/git/revision.ts";
-import { toMountPath } from "../../io/files/mounts.ts";
-import { getRepositoryRelativeName } from "../../repository/deployers/applyUnit.ts";
-import type { InputChange, Plan } from "../../unit/types/plan.ts";
+import { type Revision, readTextWithin, toMountPath } from "../../io/files/public.ts";
+import { getRepositoryRelativeName } from "../../repository/deployers/public.ts";
+import type { InputChange, Plan } from "../../unit/types/public.ts";
 
 const [maxFiles, maxValues] = [50, 2_000];
 

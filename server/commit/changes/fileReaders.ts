@@ -1,13 +1,10 @@
 /** Finds the units that read a changed file, in the base or the head. */
 import { groupBy, groupByEachKey } from "../../../shared/fieldpath/collections.ts";
 import { isList, isMap, listAt, stringAt, type Value } from "../../../shared/fieldpath/value.ts";
-import { listFolderAndAncestors } from "../../io/files/findFiles.ts";
-import { toMountPath, toWorkingTreePath } from "../../io/files/mounts.ts";
-import { uniqueById } from "../../repository/catalog/units.ts";
-import { type ApplyUnit, getRepositoryRelativeName } from "../../repository/deployers/applyUnit.ts";
-import { parseSlashMatchingGlob } from "../../repository/deployers/globs.ts";
-import { getToolProfile } from "../../repository/deployers/tools.ts";
-import type { Plan } from "../../unit/types/plan.ts";
+import { listFolderAndAncestors, toMountPath, toWorkingTreePath } from "../../io/files/public.ts";
+import { uniqueById } from "../../repository/catalog/public.ts";
+import { type ApplyUnit, getRepositoryRelativeName, getToolProfile, parseSlashMatchingGlob } from "../../repository/deployers/public.ts";
+import type { Plan } from "../../unit/types/public.ts";
 import type { UnitChanges } from "./affectedUnits.ts";
 import { isManifest } from "./buildRecords.ts";
 import { listUnitPaths, type Sides } from "./changedInputs.ts";

@@ -2,13 +2,10 @@
 
 import { basename, join } from "node:path";
 import { stringAt, stringsAt, type Value } from "../../../shared/fieldpath/value.ts";
-import { isWithin } from "../../io/files/findFiles.ts";
-import { readTextWithin } from "../../io/files/git/repository.ts";
-import { kustomizationNames } from "../../io/files/index/kustomization.ts";
-import { toMountPath } from "../../io/files/mounts.ts";
-import { getRepositoryRelativeName } from "../../repository/deployers/applyUnit.ts";
-import { locateWholeFile, parseLocatedDocuments } from "../../repository/render/locatedValues.ts";
-import type { InputChange, Plan } from "../../unit/types/plan.ts";
+import { isWithin, kustomizationNames, readTextWithin, toMountPath } from "../../io/files/public.ts";
+import { getRepositoryRelativeName } from "../../repository/deployers/public.ts";
+import { locateWholeFile, parseLocatedDocuments } from "../../repository/render/public.ts";
+import type { InputChange, Plan } from "../../unit/types/public.ts";
 import type { BuildRecords } from "./buildRecords.ts";
 import { listIncludingFolders, listUnitPaths, type Sides } from "./changedInputs.ts";
 import { listEncryptedChanges } from "./encryptedChanges.ts";

@@ -1,9 +1,8 @@
 /** Recognizes the units of kubectl and Helm whose folder was renamed, and which therefore have another ID. */
 import { groupByEachKey } from "../../../shared/fieldpath/collections.ts";
 import { couldBeManifest } from "../../../shared/manifest/couldBeManifest.ts";
-import { toMountPath, toWorkingTreePath } from "../../io/files/mounts.ts";
-import type { ApplyUnit } from "../../repository/deployers/applyUnit.ts";
-import { getToolProfile } from "../../repository/deployers/tools.ts";
+import { toMountPath, toWorkingTreePath } from "../../io/files/public.ts";
+import { type ApplyUnit, getToolProfile } from "../../repository/deployers/public.ts";
 import type { UnitSelection } from "../selection/selectUnits.ts";
 import type { UnitTree } from "../selection/unitTree.ts";
 import type { Sides } from "./changedInputs.ts";

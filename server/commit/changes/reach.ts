@@ -8,12 +8,9 @@ import { printJson } from "../../../shared/fieldpath/json.ts";
 import { stringAt, type Value } from "../../../shared/fieldpath/value.ts";
 import { couldBeManifest } from "../../../shared/manifest/couldBeManifest.ts";
 import { readDocumentsAsKubectl } from "../../../shared/manifest/kubectlValues.ts";
-import { isWithin, listFolderAndAncestors } from "../../io/files/findFiles.ts";
-import { toMountPath, toWorkingTreePath } from "../../io/files/mounts.ts";
-import { readTextFile } from "../../io/files/regularFile.ts";
-import { haveOtherSettings } from "../../repository/catalog/keptParents.ts";
-import type { ApplyUnit } from "../../repository/deployers/applyUnit.ts";
-import { isGenerator, unitDiscoveries } from "../../repository/deployers/registry.ts";
+import { isWithin, listFolderAndAncestors, readTextFile, toMountPath, toWorkingTreePath } from "../../io/files/public.ts";
+import { haveOtherSettings } from "../../repository/catalog/public.ts";
+import { type ApplyUnit, isGenerator, unitDiscoveries } from "../../repository/deployers/public.ts";
 import { createFileClosure, type FileClosure, type LoadTexts, listIncludingFolders, listUnitPaths, type Sides } from "./changedInputs.ts";
 
 export interface Reach {

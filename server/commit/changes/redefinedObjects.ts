@@ -4,10 +4,9 @@
  */
 import { groupBy } from "../../../shared/fieldpath/collections.ts";
 import { formatList, formatObjectKey } from "../../../shared/ownership/words.ts";
-import { sameObjectTwice } from "../../checks/rules/deployment/sameObjectTwice.ts";
-import { getRepositoryRelativeName } from "../../repository/deployers/applyUnit.ts";
-import { getObjectId } from "../../repository/deployers/objectId.ts";
-import type { Plan, PlannedObject } from "../../unit/types/plan.ts";
+import { sameObjectTwice } from "../../checks/rules/public.ts";
+import { getObjectId, getRepositoryRelativeName } from "../../repository/deployers/public.ts";
+import type { Plan, PlannedObject } from "../../unit/types/public.ts";
 import { withNote } from "../ordering/model.ts";
 import type { ObjectDifference, ObjectVersions } from "./objectVersions.ts";
 import { type DiffRequest, isStoredAlike, toUnchanged, withRenderedDiff } from "./renderedDiff.ts";

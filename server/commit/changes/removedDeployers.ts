@@ -6,13 +6,11 @@ import { asMap, type Value, withEntry } from "../../../shared/fieldpath/value.ts
 import { readObjectKey } from "../../../shared/manifest/objectKey.ts";
 import type { PrunedObject } from "../../../shared/ownership/applyPolicy.ts";
 import { formatObjectKey } from "../../../shared/ownership/words.ts";
-import { deletionLosesData, describePrunedObjects, removesObject } from "../../checks/rules/removals/removesObject.ts";
+import { deletionLosesData, describePrunedObjects, removesObject } from "../../checks/rules/public.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";
-import type { ApplyUnit } from "../../repository/deployers/applyUnit.ts";
-import { findCascadingDeletion, findDestination, hasCascadingDeletion } from "../../repository/deployers/registry.ts";
-import { createObjectFinding, withFinding } from "../../unit/plan/linkedObjects.ts";
-import type { ChangedFile } from "../../unit/types/changedFiles.ts";
-import type { Plan, PlannedObject } from "../../unit/types/plan.ts";
+import { type ApplyUnit, findCascadingDeletion, findDestination, hasCascadingDeletion } from "../../repository/deployers/public.ts";
+import { createObjectFinding, withFinding } from "../../unit/plan/public.ts";
+import type { ChangedFile, Plan, PlannedObject } from "../../unit/types/public.ts";
 import { getOrAddSelection, traverseUnits, type UnitTree } from "../selection/unitTree.ts";
 import { applyUnit } from "../simulation/applyBase.ts";
 import type { UnitChanges } from "./affectedUnits.ts";

@@ -6,15 +6,19 @@ import { isLfsPointer } from "../../../shared/manifest/gitLfs.ts";
 import { nameContainsPlaceholder } from "../../../shared/manifest/placeholders.ts";
 import { describeHelmOrArgoHook } from "../../../shared/ownership/deployers.ts";
 import { formatList, formatObjectKey } from "../../../shared/ownership/words.ts";
-import { describePrunedObjects, removesObject } from "../../checks/rules/removals/removesObject.ts";
+import { describePrunedObjects, removesObject } from "../../checks/rules/public.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";
-import { getRepositoryRelativeName } from "../../repository/deployers/applyUnit.ts";
-import { getIdentityWithoutHash, indexObjectKeys } from "../../repository/deployers/inventory.ts";
-import { getObjectId } from "../../repository/deployers/objectId.ts";
-import { resolvePrunedObjects } from "../../repository/deployers/policy.ts";
-import { getToolProfile, isSyncHook } from "../../repository/deployers/tools.ts";
-import { createObjectFinding, withFinding } from "../../unit/plan/linkedObjects.ts";
-import type { Gap, Plan, PlannedObject, UnappliedChange } from "../../unit/types/plan.ts";
+import {
+  getIdentityWithoutHash,
+  getObjectId,
+  getRepositoryRelativeName,
+  getToolProfile,
+  indexObjectKeys,
+  isSyncHook,
+  resolvePrunedObjects,
+} from "../../repository/deployers/public.ts";
+import { createObjectFinding, withFinding } from "../../unit/plan/public.ts";
+import type { Gap, Plan, PlannedObject, UnappliedChange } from "../../unit/types/public.ts";
 import { withNote } from "../ordering/model.ts";
 import type { Sides } from "./changedInputs.ts";
 import { type ObjectVersion, type ObjectVersions, readWrittenObjects } from "./objectVersions.ts";

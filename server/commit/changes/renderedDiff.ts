@@ -5,7 +5,7 @@ import { asMap, type Value, withEntry } from "../../../shared/fieldpath/value.ts
 import { convertMaskedStringData } from "../../../shared/ownership/secrets.ts";
 import { findBundledKind } from "../../../shared/schema/bundled.ts";
 import { deducedType } from "../../../shared/schema/deduced.ts";
-import type { ObjectState, PlannedObject } from "../../unit/types/plan.ts";
+import type { ObjectState, PlannedObject } from "../../unit/types/public.ts";
 import type { ObjectVersion } from "./objectVersions.ts";
 
 export interface DiffRequest {

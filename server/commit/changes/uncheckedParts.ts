@@ -1,8 +1,7 @@
 /** Finds the part of a unit in which the effect of a changed input could lie unseen. Not every gap is one: many leave all objects compared. */
 import { groupBy } from "../../../shared/fieldpath/collections.ts";
-import type { NotCheckedReason } from "../../repository/deployers/applyUnit.ts";
-import { getIdentityWithoutHash } from "../../repository/deployers/inventory.ts";
-import type { Plan } from "../../unit/types/plan.ts";
+import { getIdentityWithoutHash, type NotCheckedReason } from "../../repository/deployers/public.ts";
+import type { Plan } from "../../unit/types/public.ts";
 import { hasWrittenObjects } from "./buildRecords.ts";
 import type { Sides } from "./changedInputs.ts";
 import type { ObjectVersions } from "./objectVersions.ts";

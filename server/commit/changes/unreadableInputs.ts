@@ -1,11 +1,9 @@
 /** Finds the inputs that the deployer could read in the base and we cannot. A rendering may pass over such a file without a word. */
 import path from "node:path";
 import { memoize } from "../../../shared/fieldpath/collections.ts";
-import { toSlashes } from "../../io/files/findFiles.ts";
-import type { UnreadableFile } from "../../io/files/git/revision.ts";
-import { toWorkingTreePath } from "../../io/files/mounts.ts";
-import type { ApplyUnit } from "../../repository/deployers/applyUnit.ts";
-import type { RenderProblem } from "../../repository/render/model.ts";
+import { toSlashes, toWorkingTreePath, type UnreadableFile } from "../../io/files/public.ts";
+import type { ApplyUnit } from "../../repository/deployers/public.ts";
+import type { RenderProblem } from "../../repository/render/public.ts";
 import { createFileClosure, hasChangedInput, type LoadTexts, type Sides } from "./changedInputs.ts";
 
 /** Why the base may have applied objects that its rendering does not show. */

@@ -6,11 +6,10 @@ import { memoize } from "../../../shared/fieldpath/collections.ts";
 import { printJson } from "../../../shared/fieldpath/json.ts";
 import { isMap } from "../../../shared/fieldpath/value.ts";
 import { findMostSimilarName } from "../../../shared/ownership/text/nearestName.ts";
-import { unusedValue } from "../../checks/rules/deployment/unusedValue.ts";
-import type { RenderedUnit } from "../../repository/catalog/renderings.ts";
-import type { UnitFindingDraft } from "../../repository/deployers/unitRuleFinding.ts";
-import { startsWithKeys } from "../../repository/render/helm/values.ts";
-import type { GivenValue, Rendering, ValuesProbe } from "../../repository/render/model.ts";
+import { unusedValue } from "../../checks/rules/public.ts";
+import type { RenderedUnit } from "../../repository/catalog/public.ts";
+import type { UnitFindingDraft } from "../../repository/deployers/public.ts";
+import { type GivenValue, type Rendering, startsWithKeys, type ValuesProbe } from "../../repository/render/public.ts";
 
 const toId = (keys: readonly string[]): string => keys.join("\n");
 const printObjects = memoize(({ objects }: Rendering): string => objects.map(({ value }) => printJson(value)).join());

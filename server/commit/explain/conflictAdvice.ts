@@ -2,9 +2,7 @@
 import type { ManagerIdentity } from "../../../shared/apply/model.ts";
 import { classifyManager } from "../../../shared/ownership/roles.ts";
 import { capitalize } from "../../../shared/ownership/words.ts";
-import { adviseOnManualEdit } from "../../checks/rules/advice/force.ts";
-import { isPlatformManager } from "../../checks/rules/advice/platforms.ts";
-import { composeRetireCommand } from "../../checks/rules/retirement/retirementText.ts";
+import { adviseOnManualEdit, composeRetireCommand, isPlatformManager } from "../../checks/rules/public.ts";
 import type { FailedCommand } from "./failedCommand.ts";
 
 export function adviseOnConflict(owner: ManagerIdentity, { options, isHelm }: FailedCommand, isSecret: boolean): string {

@@ -9,10 +9,10 @@ import type { ApplyErrorSourceLocation } from "../../../shared/protocol/explain.
 import { findBundledKindByName, isNameOfKind } from "../../../shared/schema/kindNames.ts";
 import type { SchemaType } from "../../../shared/schema/model.ts";
 import { listValueChildren } from "../../../shared/typed/atPath.ts";
-import { unreadableOwners } from "../../checks/rules/ownership/unreadableOwners.ts";
+import { unreadableOwners } from "../../checks/rules/public.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";
-import { toFileLocation } from "../../unit/plan/viewIds.ts";
-import type { Plan, PlannedObject } from "../../unit/types/plan.ts";
+import { toFileLocation } from "../../unit/plan/public.ts";
+import type { Plan, PlannedObject } from "../../unit/types/public.ts";
 import type { ApplyError, ApplyFailure, PartialObjectIdentity } from "./parseErrors.ts";
 
 export interface ErrorSourceMatch {

@@ -15,8 +15,8 @@ import {
   findCommonKubectlTarget,
   toKubectlObjectTarget,
 } from "../../../shared/ownership/text/kubectlCommands.ts";
-import { findMigrationAdvice } from "../../repository/deployers/registry.ts";
-import type { RenderedHelmRelease } from "../../unit/types/session.ts";
+import { findMigrationAdvice } from "../../repository/deployers/public.ts";
+import type { RenderedHelmRelease } from "../../unit/types/public.ts";
 import { composePatchFromStdin, writeScript } from "./scripts.ts";
 
 /** What to apply: kubectl arguments, or a chart with its Helm arguments. */

@@ -16,13 +16,11 @@ import { getFinalApplyOutcome } from "../../../shared/ownership/outcome.ts";
 import type { Snapshot } from "../../../shared/ownership/snapshot.ts";
 import { composeCommandLine } from "../../../shared/ownership/text/kubectlCommands.ts";
 import { formatCount, formatObjectKey, pluralize, toSanitizedLine } from "../../../shared/ownership/words.ts";
-import { describeMigrationEffects } from "../../checks/printers/migration.ts";
-import { isSecretData, separateSecretInstruction } from "../../checks/rules/advice/secrets.ts";
-import { findMigrationHarm } from "../../checks/rules/commands/harm.ts";
-import { buildFails } from "../../checks/rules/deployment/buildFails.ts";
+import { describeMigrationEffects } from "../../checks/printers/public.ts";
+import { buildFails, findMigrationHarm, isSecretData, separateSecretInstruction } from "../../checks/rules/public.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";
-import { listSentObjects, type SentObject } from "../../unit/plan/summary.ts";
-import type { Plan } from "../../unit/types/plan.ts";
+import { listSentObjects, type SentObject } from "../../unit/plan/public.ts";
+import type { Plan } from "../../unit/types/public.ts";
 import { composeMigrationCommands, composeUndoCommand, describeRollbackSteps, type MigrationSource, toChartSource } from "./commands.ts";
 
 /** The effects and commands of a migration to server-side apply. Holds no live objects, since there may be thousands. */

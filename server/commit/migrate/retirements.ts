@@ -6,9 +6,15 @@ import { getManagerRole } from "../../../shared/ownership/roles.ts";
 import type { Snapshot } from "../../../shared/ownership/snapshot.ts";
 import { buildPatchCommand } from "../../../shared/ownership/text/kubectlCommands.ts";
 import { describeUnknownApplier, formatCount, formatObjectKey, toSanitizedLine } from "../../../shared/ownership/words.ts";
-import { findCommandHarm } from "../../checks/rules/commands/harm.ts";
-import { isAnonymous, isRetirable, planRetirement } from "../../checks/rules/retirement/planRetirement.ts";
-import { allManagers, describeRetirement, maxCommandLength } from "../../checks/rules/retirement/retirementText.ts";
+import {
+  allManagers,
+  describeRetirement,
+  findCommandHarm,
+  isAnonymous,
+  isRetirable,
+  maxCommandLength,
+  planRetirement,
+} from "../../checks/rules/public.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";
 import { composePatchFromStdin } from "./scripts.ts";
 

@@ -9,8 +9,8 @@ import {
   formatResourceArgument,
   type KubectlObjectTarget,
 } from "../../../shared/ownership/text/kubectlCommands.ts";
-import { escapeInvisibleCharacters } from "../../checks/printers/invisible.ts";
-import { getErrorCode, readRegularFile } from "../../io/files/regularFile.ts";
+import { escapeInvisibleCharacters } from "../../checks/printers/public.ts";
+import { getErrorCode, readRegularFile } from "../../io/files/public.ts";
 
 /** Builds a `kubectl patch` with a here-document, since managedFields can exceed the size limit of an argument. */
 export function composePatchFromStdin(target: KubectlObjectTarget, operations: readonly Value[]): string | undefined {

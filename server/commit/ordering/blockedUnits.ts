@@ -1,11 +1,9 @@
 /** Finds the units that never start, because one that they wait for fails, is suspended or is deleted. */
 import { formatObjectKey } from "../../../shared/ownership/words.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";
-import { startsNothing, type UnitDecision } from "../../repository/deployers/deployer.ts";
-import { getObjectId } from "../../repository/deployers/objectId.ts";
-import { isCertainFailure, isDeferred } from "../../unit/plan/fate.ts";
-import { willUnitFail } from "../../unit/plan/summary.ts";
-import type { Plan } from "../../unit/types/plan.ts";
+import { getObjectId, startsNothing, type UnitDecision } from "../../repository/deployers/public.ts";
+import { isCertainFailure, isDeferred, willUnitFail } from "../../unit/plan/public.ts";
+import type { Plan } from "../../unit/types/public.ts";
 import { findDeletingUnit, findStrandedObject, listContainerDeletions } from "./deletedPrerequisites.ts";
 import type { CommitContext } from "./model.ts";
 import { describeUnit, getControllerId, getRevisionSource, getUnitOrdering, type UnitOrder } from "./unitOrder.ts";

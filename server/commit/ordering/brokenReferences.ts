@@ -6,12 +6,9 @@
 import { groupBy } from "../../../shared/fieldpath/collections.ts";
 import { isOperated, type Offer, type Target } from "../../../shared/ownership/references.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";
-import type { ApplyUnit } from "../../repository/deployers/applyUnit.ts";
-import { describeController } from "../../repository/deployers/deployer.ts";
-import { isDeferred, isUncertain } from "../../unit/plan/fate.ts";
-import { withFinding } from "../../unit/plan/linkedObjects.ts";
-import { getReferentId, satisfies } from "../../unit/plan/unitLinks.ts";
-import type { PredictedUnit } from "../../unit/types/plan.ts";
+import { type ApplyUnit, describeController } from "../../repository/deployers/public.ts";
+import { getReferentId, isDeferred, isUncertain, satisfies, withFinding } from "../../unit/plan/public.ts";
+import type { PredictedUnit } from "../../unit/types/public.ts";
 import { type BrokenReference, findNearestTarget, type Linked, toWrittenName, wordBrokenReferences } from "./referenceFindings.ts";
 
 export interface ReferenceContext {

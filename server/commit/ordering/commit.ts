@@ -1,8 +1,7 @@
 /** Collects the units of a commit as they are predicted, and holds back those whose result depends on others. */
 
-import { isForOtherCluster } from "../../unit/plan/otherCluster.ts";
-import { runUnit } from "../../unit/plan/runUnit.ts";
-import type { PredictedUnit } from "../../unit/types/plan.ts";
+import { isForOtherCluster, runUnit } from "../../unit/plan/public.ts";
+import type { PredictedUnit } from "../../unit/types/public.ts";
 import { hasOpenReferences, type ReferenceContext, reportBrokenReferences, toLinkedRun } from "./brokenReferences.ts";
 import type { CommitContext, CommitUnit } from "./model.ts";
 import { runCommit } from "./runCommit.ts";

@@ -1,14 +1,10 @@
 import { formatObjectKey } from "../../../shared/ownership/words.ts";
 import { getGroupKind } from "../../../shared/schema/kindNames.ts";
-import { namespaceMissing } from "../../checks/rules/validity/namespaces.ts";
-import { unknownKind } from "../../checks/rules/validity/unknownKind.ts";
+import { namespaceMissing, unknownKind } from "../../checks/rules/public.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";
-import { getObjectId } from "../../repository/deployers/objectId.ts";
-import { listValueSources } from "../../repository/deployers/registry.ts";
-import { isDeferred, isUncertain } from "../../unit/plan/fate.ts";
-import { createObjectFinding, withFinding } from "../../unit/plan/linkedObjects.ts";
-import { getStoredKey } from "../../unit/plan/summary.ts";
-import type { Plan, PlannedObject, PredictedUnit, RuleSettings } from "../../unit/types/plan.ts";
+import { getObjectId, listValueSources } from "../../repository/deployers/public.ts";
+import { createObjectFinding, getStoredKey, isDeferred, isUncertain, withFinding } from "../../unit/plan/public.ts";
+import type { Plan, PlannedObject, PredictedUnit, RuleSettings } from "../../unit/types/public.ts";
 import { describeUnit, getUnitOrdering, type UnitOrder } from "./unitOrder.ts";
 
 interface Deletion {

@@ -1,4 +1,4 @@
-import type { PredictedUnit } from "../../unit/types/plan.ts";
+import type { PredictedUnit } from "../../unit/types/public.ts";
 
 /** Drops the gap about the objects of deleted generators, if the plans of those generators have listed them. */
 export function withoutAnsweredGaps(plans: readonly PredictedUnit[]): readonly PredictedUnit[] {

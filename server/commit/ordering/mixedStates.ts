@@ -7,17 +7,19 @@
 
 import { type Value, valueAt } from "../../../shared/fieldpath/value.ts";
 import { formatObjectKey } from "../../../shared/ownership/words.ts";
-import { removesObject } from "../../checks/rules/removals/removesObject.ts";
+import { removesObject } from "../../checks/rules/public.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";
-import { joinSourcePaths } from "../../repository/deployers/deployedBy.ts";
-import { type ControllerObject, startsNothing } from "../../repository/deployers/deployer.ts";
-import { getObjectId, type ObjectId } from "../../repository/deployers/objectId.ts";
-import { findInputHandling } from "../../repository/deployers/registry.ts";
-import { createUnitFinding } from "../../unit/builds/unitFindings.ts";
-import { isDeferred } from "../../unit/plan/fate.ts";
-import { withFinding } from "../../unit/plan/linkedObjects.ts";
-import { runUnit } from "../../unit/plan/runUnit.ts";
-import type { Plan, PlannedObject, PredictedUnit } from "../../unit/types/plan.ts";
+import {
+  type ControllerObject,
+  findInputHandling,
+  getObjectId,
+  joinSourcePaths,
+  type ObjectId,
+  startsNothing,
+} from "../../repository/deployers/public.ts";
+import { createUnitFinding } from "../../unit/builds/public.ts";
+import { isDeferred, runUnit, withFinding } from "../../unit/plan/public.ts";
+import type { Plan, PlannedObject, PredictedUnit } from "../../unit/types/public.ts";
 import { isSameSpec } from "./commitView.ts";
 import { type CommitContext, type PredictAgain, withNote } from "./model.ts";
 import { createUnitOrder, describeUnit, getObjectIdInPlan, getRevisionSource, isRelease, type UnitOrder } from "./unitOrder.ts";

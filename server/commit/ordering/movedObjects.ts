@@ -2,12 +2,9 @@
 
 import { formatObjectKey } from "../../../shared/ownership/words.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";
-import { startsNothing } from "../../repository/deployers/deployer.ts";
-import { getObjectId, type ObjectId } from "../../repository/deployers/objectId.ts";
-import { findDeployer } from "../../repository/deployers/registry.ts";
-import { isCertainFailure, isDeferred } from "../../unit/plan/fate.ts";
-import { willUnitFail } from "../../unit/plan/summary.ts";
-import type { Gap, Plan, PlannedObject, PredictedUnit } from "../../unit/types/plan.ts";
+import { findDeployer, getObjectId, type ObjectId, startsNothing } from "../../repository/deployers/public.ts";
+import { isCertainFailure, isDeferred, willUnitFail } from "../../unit/plan/public.ts";
+import type { Gap, Plan, PlannedObject, PredictedUnit } from "../../unit/types/public.ts";
 import { describeUnit, getUnitOrdering, type UnitOrder } from "./unitOrder.ts";
 
 interface Move {

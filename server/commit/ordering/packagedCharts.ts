@@ -3,12 +3,11 @@
  * prediction shows those of the working tree. Whether the two differ is found by predicting the release with its spec in the cluster.
  */
 import { formatList, formatObjectKey } from "../../../shared/ownership/words.ts";
-import { deferredApply } from "../../checks/rules/deployment/deferredApply.ts";
-import { getObjectId } from "../../repository/deployers/objectId.ts";
-import { createUnitFinding } from "../../unit/builds/unitFindings.ts";
-import { markUnknown } from "../../unit/plan/fate.ts";
-import { runUnit } from "../../unit/plan/runUnit.ts";
-import type { PredictedUnit, RuleSettings } from "../../unit/types/plan.ts";
+import { deferredApply } from "../../checks/rules/public.ts";
+import { getObjectId } from "../../repository/deployers/public.ts";
+import { createUnitFinding } from "../../unit/builds/public.ts";
+import { markUnknown, runUnit } from "../../unit/plan/public.ts";
+import type { PredictedUnit, RuleSettings } from "../../unit/types/public.ts";
 import type { PredictWithLiveSpec } from "./model.ts";
 
 /** Adds a warning if the unit's upgrade leaves out edits of its chart, and withdraws the predictions of the edited objects. */

@@ -11,16 +11,12 @@ import {
 } from "../../../shared/ownership/admission/model.ts";
 import { enforceLabel } from "../../../shared/ownership/admission/podSecurity.ts";
 import { readCrdKindNames } from "../../../shared/schema/fromCrd.ts";
-import { namespaceMissing } from "../../checks/rules/validity/namespaces.ts";
-import { unknownKind } from "../../checks/rules/validity/unknownKind.ts";
-import type { CommitView } from "../../io/files/index/gitOps.ts";
-import { formatKindAndName } from "../../io/files/index/indexedFile.ts";
-import type { RenderedUnit } from "../../repository/catalog/renderings.ts";
-import { parseChartCrds } from "../../unit/builds/chartCrds.ts";
-import { createObjectFinding, markRefused, withFinding } from "../../unit/plan/linkedObjects.ts";
-import { runUnit } from "../../unit/plan/runUnit.ts";
-import { getStoredKey } from "../../unit/plan/summary.ts";
-import type { Plan, PlannedObject, PredictedUnit, RuleSettings } from "../../unit/types/plan.ts";
+import { namespaceMissing, unknownKind } from "../../checks/rules/public.ts";
+import { type CommitView, formatKindAndName } from "../../io/files/public.ts";
+import type { RenderedUnit } from "../../repository/catalog/public.ts";
+import { parseChartCrds } from "../../unit/builds/public.ts";
+import { createObjectFinding, getStoredKey, markRefused, runUnit, withFinding } from "../../unit/plan/public.ts";
+import type { Plan, PlannedObject, PredictedUnit, RuleSettings } from "../../unit/types/public.ts";
 import { describeUnit, getUnitOrdering, type UnitOrder } from "./unitOrder.ts";
 
 export interface Prerequisite {

@@ -7,13 +7,20 @@ import { parseYamlDocumentAt, setValueInYamlText, valueAtKeyPath } from "../../.
 import type { Offer, Target } from "../../../shared/ownership/references.ts";
 import { findMostSimilarName } from "../../../shared/ownership/text/nearestName.ts";
 import { formatList, formatObjectKey, pluralize } from "../../../shared/ownership/words.ts";
-import { brokenReference, consequenceByUser, describeTarget } from "../../checks/rules/deployment/references.ts";
+import { brokenReference, consequenceByUser, describeTarget } from "../../checks/rules/public.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";
-import { getObjectId } from "../../repository/deployers/objectId.ts";
-import { createFindingAt } from "../../unit/plan/linkedObjects.ts";
-import type { ObjectFinding, PlanFinding, PlanFix } from "../../unit/types/findings.ts";
-import type { FieldSite, LinkedReference, ObjectLinks } from "../../unit/types/links.ts";
-import type { PlannedObject, PredictedUnit } from "../../unit/types/plan.ts";
+import { getObjectId } from "../../repository/deployers/public.ts";
+import { createFindingAt } from "../../unit/plan/public.ts";
+import type {
+  FieldSite,
+  LinkedReference,
+  ObjectFinding,
+  ObjectLinks,
+  PlanFinding,
+  PlanFix,
+  PlannedObject,
+  PredictedUnit,
+} from "../../unit/types/public.ts";
 
 export interface Linked {
   readonly run: PredictedUnit;

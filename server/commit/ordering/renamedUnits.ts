@@ -1,7 +1,7 @@
 /** A unit that is deleted without its objects, while another one takes them over, is only renamed. Neither step needs a finding. */
 import type { ObjectKey } from "../../io/cluster/ports.ts";
-import { isDeferred } from "../../unit/plan/fate.ts";
-import type { PlannedObject, PredictedUnit } from "../../unit/types/plan.ts";
+import { isDeferred } from "../../unit/plan/public.ts";
+import type { PlannedObject, PredictedUnit } from "../../unit/types/public.ts";
 import { describeUnit } from "./unitOrder.ts";
 
 export function markRenamedUnits(plans: readonly PredictedUnit[]): readonly PredictedUnit[] {

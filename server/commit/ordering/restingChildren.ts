@@ -1,6 +1,6 @@
 /** Argo CD removes empty values from a child Application when it syncs that. Its parent is therefore Synced for as long as the child rests. */
-import type { UnitDecision } from "../../repository/deployers/deployer.ts";
-import type { PredictedUnit } from "../../unit/types/plan.ts";
+import type { UnitDecision } from "../../repository/deployers/public.ts";
+import type { PredictedUnit } from "../../unit/types/public.ts";
 
 export function settleParentsOfRestingUnits(plans: readonly PredictedUnit[]): readonly PredictedUnit[] {
   if (!plans.some(({ decision }) => decision?.ifChildrenRest)) return plans;

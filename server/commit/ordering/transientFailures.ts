@@ -1,9 +1,9 @@
 /** A failure that only the live object causes does not happen if another unit of the commit deletes that object first. */
 
-import { deferredApply } from "../../checks/rules/deployment/deferredApply.ts";
-import { startsNothing } from "../../repository/deployers/deployer.ts";
-import { isCertainFailure, isDeferred, markUnknown } from "../../unit/plan/fate.ts";
-import type { Plan, PlannedObject, PredictedUnit } from "../../unit/types/plan.ts";
+import { deferredApply } from "../../checks/rules/public.ts";
+import { startsNothing } from "../../repository/deployers/public.ts";
+import { isCertainFailure, isDeferred, markUnknown } from "../../unit/plan/public.ts";
+import type { Plan, PlannedObject, PredictedUnit } from "../../unit/types/public.ts";
 import { createUnitOrder, describeUnit, getObjectIdInPlan } from "./unitOrder.ts";
 
 /** Withdraws the predictions of such failures. `runs` hold the deletions that really happen. Undefined if there is no such failure. */

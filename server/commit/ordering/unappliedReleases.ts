@@ -3,9 +3,8 @@
  * reinstalled with the spec that the cluster has.
  */
 
-import { isCertainFailure, isDeferred } from "../../unit/plan/fate.ts";
-import { willUnitFail } from "../../unit/plan/summary.ts";
-import type { PredictedUnit } from "../../unit/types/plan.ts";
+import { isCertainFailure, isDeferred, willUnitFail } from "../../unit/plan/public.ts";
+import type { PredictedUnit } from "../../unit/types/public.ts";
 import { type PredictWithLiveSpec, withNote } from "./model.ts";
 import { describeUnit, type UnitOrder } from "./unitOrder.ts";
 

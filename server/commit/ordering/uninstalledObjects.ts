@@ -1,6 +1,6 @@
 /** Lists what a reinstall deletes where the release has no plan that shows it, as when its chart is not fetched or does not render. */
-import { getObjectId } from "../../repository/deployers/objectId.ts";
-import type { PlannedObject, PredictedUnit } from "../../unit/types/plan.ts";
+import { getObjectId } from "../../repository/deployers/public.ts";
+import type { PlannedObject, PredictedUnit } from "../../unit/types/public.ts";
 import { getControllerId } from "./unitOrder.ts";
 
 /** Adds the deletions to the plan that changes the release's own object. That object has the finding. */

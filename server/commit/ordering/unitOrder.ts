@@ -4,14 +4,18 @@ import path from "node:path";
 import { collectReachable, groupBy, memoize } from "../../../shared/fieldpath/collections.ts";
 import { stringAt } from "../../../shared/fieldpath/value.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";
-import { isWithin } from "../../io/files/findFiles.ts";
-import { listUnitAndAncestors } from "../../repository/catalog/unitFinder.ts";
-import type { ApplyUnit } from "../../repository/deployers/applyUnit.ts";
-import { describeController, type UnitOrdering } from "../../repository/deployers/deployer.ts";
-import { getObjectId, type ObjectId } from "../../repository/deployers/objectId.ts";
-import { findDeployer } from "../../repository/deployers/registry.ts";
-import { getStoredKey } from "../../unit/plan/summary.ts";
-import type { Plan, PlannedObject } from "../../unit/types/plan.ts";
+import { isWithin } from "../../io/files/public.ts";
+import { listUnitAndAncestors } from "../../repository/catalog/public.ts";
+import {
+  type ApplyUnit,
+  describeController,
+  findDeployer,
+  getObjectId,
+  type ObjectId,
+  type UnitOrdering,
+} from "../../repository/deployers/public.ts";
+import { getStoredKey } from "../../unit/plan/public.ts";
+import type { Plan, PlannedObject } from "../../unit/types/public.ts";
 
 /** Units are passed as the plans from which the order was created. */
 export interface UnitOrder {

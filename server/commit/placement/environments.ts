@@ -1,10 +1,9 @@
 /** Tells which cluster or environment of a repository a unit belongs to. */
 import path from "node:path";
 import { getOrCompute, groupBy } from "../../../shared/fieldpath/collections.ts";
-import { formatKindNamespaceName } from "../../io/files/index/indexedFile.ts";
-import type { UnitCatalog, Workspace } from "../../repository/catalog/model.ts";
-import { type ApplyUnit, getRepositoryRelativeName } from "../../repository/deployers/applyUnit.ts";
-import { findDestination } from "../../repository/deployers/registry.ts";
+import { formatKindNamespaceName } from "../../io/files/public.ts";
+import type { UnitCatalog, Workspace } from "../../repository/catalog/public.ts";
+import { type ApplyUnit, findDestination, getRepositoryRelativeName } from "../../repository/deployers/public.ts";
 
 /** Returns a function that lists the folders of a unit's outermost ancestors. Each such folder stands for one cluster. */
 export function createRootFinder({ catalog }: { readonly catalog: UnitCatalog }): (unit: ApplyUnit) => readonly string[] {

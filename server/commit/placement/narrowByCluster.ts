@@ -6,7 +6,7 @@
 import path from "node:path";
 import { groupBy } from "../../../shared/fieldpath/collections.ts";
 import { formatList } from "../../../shared/ownership/words.ts";
-import { chooseOverlayByCluster, compareWithRival } from "../../unit/builds/clusterEvidence.ts";
+import { chooseOverlayByCluster, compareWithRival } from "../../unit/builds/public.ts";
 import type { Planner } from "../planner/planSelection.ts";
 import { confirmInnerOverlays } from "../selection/confirmInnerOverlays.ts";
 import { dropFormerFolders } from "../selection/formerFolders.ts";

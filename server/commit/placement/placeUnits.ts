@@ -7,18 +7,21 @@
 import path from "node:path";
 import { getOrCompute, groupByEachKey, memoize } from "../../../shared/fieldpath/collections.ts";
 import { stringAt } from "../../../shared/fieldpath/value.ts";
-import { namespaceMissing } from "../../checks/rules/validity/namespaces.ts";
-import { unknownKind } from "../../checks/rules/validity/unknownKind.ts";
+import { namespaceMissing, unknownKind } from "../../checks/rules/public.ts";
 import { LRUCache } from "../../io/caching/lruCache.ts";
-import { listUnitAndAncestors, matchesOverlay } from "../../repository/catalog/unitFinder.ts";
-import { getUnitEntryFile } from "../../repository/catalog/units.ts";
-import type { ApplyUnit } from "../../repository/deployers/applyUnit.ts";
-import { describeController } from "../../repository/deployers/deployer.ts";
-import { adviseOnOtherCluster, type OtherCluster, type Placement } from "../../repository/deployers/destination.ts";
-import { findDeployer, findDestination } from "../../repository/deployers/registry.ts";
-import { compareWithRival } from "../../unit/builds/clusterEvidence.ts";
-import { setAside } from "../../unit/plan/otherCluster.ts";
-import type { InputFileText, PlanOptions } from "../../unit/types/plan.ts";
+import { getUnitEntryFile, listUnitAndAncestors, matchesOverlay } from "../../repository/catalog/public.ts";
+import {
+  type ApplyUnit,
+  adviseOnOtherCluster,
+  describeController,
+  findDeployer,
+  findDestination,
+  type OtherCluster,
+  type Placement,
+} from "../../repository/deployers/public.ts";
+import { compareWithRival } from "../../unit/builds/public.ts";
+import { setAside } from "../../unit/plan/public.ts";
+import type { InputFileText, PlanOptions } from "../../unit/types/public.ts";
 import { withNote } from "../ordering/model.ts";
 import { type PlannedSelection, type Planner, planSelectedUnit } from "../planner/planSelection.ts";
 import type { UnitSelection } from "../selection/selectUnits.ts";

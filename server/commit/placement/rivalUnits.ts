@@ -1,11 +1,10 @@
 /** Finds the units that may be another environment's variant of a planned unit. Reads only the index and the input texts. */
 
 import { groupBy, groupByEachKey, memoize } from "../../../shared/fieldpath/collections.ts";
-import { searchObjectNames } from "../../io/files/index/indexedFile.ts";
-import type { Workspace } from "../../repository/catalog/model.ts";
-import { uniqueById } from "../../repository/catalog/units.ts";
-import type { ApplyUnit } from "../../repository/deployers/applyUnit.ts";
-import type { PlannedObject } from "../../unit/types/plan.ts";
+import { searchObjectNames } from "../../io/files/public.ts";
+import { uniqueById, type Workspace } from "../../repository/catalog/public.ts";
+import type { ApplyUnit } from "../../repository/deployers/public.ts";
+import type { PlannedObject } from "../../unit/types/public.ts";
 import type { UnitSelection } from "../selection/selectUnits.ts";
 
 /** Each rival is planned, so only those with the most objects in common are compared. */

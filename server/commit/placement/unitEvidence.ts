@@ -3,13 +3,11 @@
  * it: otherwise an edit would make the cluster's own overlay look like another environment's.
  */
 import { memoize } from "../../../shared/fieldpath/collections.ts";
-import { openRevision, type Revision } from "../../io/files/git/revision.ts";
-import { toMountPath } from "../../io/files/mounts.ts";
-import { readTextFile } from "../../io/files/regularFile.ts";
-import type { ApplyUnit } from "../../repository/deployers/applyUnit.ts";
-import type { UnitEvidence } from "../../unit/builds/clusterEvidence.ts";
-import { isForOtherCluster } from "../../unit/plan/otherCluster.ts";
-import type { Plan } from "../../unit/types/plan.ts";
+import { openRevision, type Revision, readTextFile, toMountPath } from "../../io/files/public.ts";
+import type { ApplyUnit } from "../../repository/deployers/public.ts";
+import type { UnitEvidence } from "../../unit/builds/public.ts";
+import { isForOtherCluster } from "../../unit/plan/public.ts";
+import type { Plan } from "../../unit/types/public.ts";
 import { type Planner, planSelectedUnit } from "../planner/planSelection.ts";
 import type { UnitSelection } from "../selection/selectUnits.ts";
 

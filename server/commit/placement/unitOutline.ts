@@ -1,11 +1,8 @@
 /** The little that is kept of each plan to decide which cluster its unit is for. */
 
-import type { ApplyUnit } from "../../repository/deployers/applyUnit.ts";
-import type { Placement } from "../../repository/deployers/destination.ts";
-import { runUnit } from "../../unit/plan/runUnit.ts";
-import { listFindings } from "../../unit/plan/summary.ts";
-import { toPlan } from "../../unit/plan/toPlan.ts";
-import type { PlannedObject } from "../../unit/types/plan.ts";
+import type { ApplyUnit, Placement } from "../../repository/deployers/public.ts";
+import { listFindings, runUnit, toPlan } from "../../unit/plan/public.ts";
+import type { PlannedObject } from "../../unit/types/public.ts";
 import type { PlannedSelection } from "../planner/planSelection.ts";
 
 export interface UnitOutline {

@@ -1,4 +1,4 @@
-import { mapConcurrently } from "../../io/async/mapConcurrently.ts";
+import { mapConcurrently } from "../../io/async/public.ts";
 
 /**
  * How many units are rendered or planned at once. It is far above the core count, because concurrent units share runs of kustomize and

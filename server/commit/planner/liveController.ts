@@ -1,8 +1,8 @@
 /** Reads a deployer's live object for a unit that has no rendering, and therefore no session that reads it. */
 import { stringAt, type Value } from "../../../shared/fieldpath/value.ts";
-import type { DeployerObject } from "../../io/files/index/gitOps.ts";
-import { getControllerKey } from "../../repository/deployers/deployedBy.ts";
-import type { PlanningSession } from "../../unit/types/session.ts";
+import type { DeployerObject } from "../../io/files/public.ts";
+import { getControllerKey } from "../../repository/deployers/public.ts";
+import type { PlanningSession } from "../../unit/types/public.ts";
 
 /** Undefined if the cluster of `file` does not have the object, or it cannot be listed. The session keeps the list for other calls. */
 export async function findLiveController(session: PlanningSession, controller: DeployerObject, file: string): Promise<Value | undefined> {

@@ -6,12 +6,10 @@
 import { fromPlainJson, stringAt, type Value } from "../../../shared/fieldpath/value.ts";
 import { formatObjectKey } from "../../../shared/ownership/words.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";
-import { type DeployerObjectInFile, listDeployerObjects } from "../../repository/catalog/builtObjects.ts";
-import type { ApplyUnit } from "../../repository/deployers/applyUnit.ts";
-import { findGeneration, isGenerator } from "../../repository/deployers/registry.ts";
-import { isDeferred } from "../../unit/plan/fate.ts";
-import type { Plan, PlannedObject, PlanOptions } from "../../unit/types/plan.ts";
-import type { PlanningSession } from "../../unit/types/session.ts";
+import { type DeployerObjectInFile, listDeployerObjects } from "../../repository/catalog/public.ts";
+import { type ApplyUnit, findGeneration, isGenerator } from "../../repository/deployers/public.ts";
+import { isDeferred } from "../../unit/plan/public.ts";
+import type { Plan, PlannedObject, PlanningSession, PlanOptions } from "../../unit/types/public.ts";
 import type { UnitSelection } from "../selection/selectUnits.ts";
 import type { Planner } from "./planSelection.ts";
 

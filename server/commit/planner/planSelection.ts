@@ -6,26 +6,23 @@ import { printPath } from "../../../shared/fieldpath/printPath.ts";
 import { couldBeManifest } from "../../../shared/manifest/couldBeManifest.ts";
 import { isLockedByGitCrypt } from "../../../shared/manifest/gitCrypt.ts";
 import { parseDocument } from "../../../shared/manifest/parseDocument.ts";
-import { buildFails } from "../../checks/rules/deployment/buildFails.ts";
+import { buildFails } from "../../checks/rules/public.ts";
 import type { Cluster } from "../../io/cluster/ports.ts";
-import type { WorkspaceFiles } from "../../io/files/files.ts";
-import { isWithin } from "../../io/files/findFiles.ts";
-import { readTextFile } from "../../io/files/regularFile.ts";
-import type { Workspace } from "../../repository/catalog/model.ts";
-import type { RenderedUnit } from "../../repository/catalog/renderings.ts";
-import type { ApplyUnit } from "../../repository/deployers/applyUnit.ts";
-import type { UnitDecision } from "../../repository/deployers/deployer.ts";
-import { findDeployer } from "../../repository/deployers/registry.ts";
-import { getToolProfile } from "../../repository/deployers/tools.ts";
-import { type CertainFailure, hasFieldSetInFile, type RenderedObject } from "../../repository/render/model.ts";
-import type { RenderContext } from "../../repository/render/renderer.ts";
-import type { LastReleaseReader, ReleasePrefetcher } from "../../unit/liveState/chartTargets.ts";
-import { planRenderProblems } from "../../unit/plan/planBuild.ts";
-import { createSourceTexts } from "../../unit/plan/sourceTexts.ts";
-import { listFindings } from "../../unit/plan/summary.ts";
-import type { PlanFinding } from "../../unit/types/findings.ts";
-import type { InputFileText, Plan, PlanOptions, PredictedUnit, RuleSettings } from "../../unit/types/plan.ts";
-import type { PlanningSession } from "../../unit/types/session.ts";
+import { isWithin, readTextFile, type WorkspaceFiles } from "../../io/files/public.ts";
+import type { RenderedUnit, Workspace } from "../../repository/catalog/public.ts";
+import { type ApplyUnit, findDeployer, getToolProfile, type UnitDecision } from "../../repository/deployers/public.ts";
+import { type CertainFailure, hasFieldSetInFile, type RenderContext, type RenderedObject } from "../../repository/render/public.ts";
+import type { LastReleaseReader, ReleasePrefetcher } from "../../unit/liveState/public.ts";
+import { createSourceTexts, listFindings, planRenderProblems } from "../../unit/plan/public.ts";
+import type {
+  InputFileText,
+  Plan,
+  PlanFinding,
+  PlanningSession,
+  PlanOptions,
+  PredictedUnit,
+  RuleSettings,
+} from "../../unit/types/public.ts";
 import { listPrerequisites, type Prerequisite } from "../ordering/prerequisites.ts";
 import type { UnitSelection } from "../selection/selectUnits.ts";
 import {

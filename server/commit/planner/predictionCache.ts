@@ -1,9 +1,9 @@
 /** Keeps the predictions of a run, so that the next one renders only the units that an edit reaches. */
 import path from "node:path";
 import { getOrCompute } from "../../../shared/fieldpath/collections.ts";
-import { isWithin } from "../../io/files/findFiles.ts";
-import { listUnitAndAncestors } from "../../repository/catalog/unitFinder.ts";
-import type { PredictedUnit, PredictionCache } from "../../unit/types/plan.ts";
+import { isWithin } from "../../io/files/public.ts";
+import { listUnitAndAncestors } from "../../repository/catalog/public.ts";
+import type { PredictedUnit, PredictionCache } from "../../unit/types/public.ts";
 import { listUnitPaths } from "../changes/changedInputs.ts";
 
 export function createPredictionCache(): PredictionCache {

@@ -3,10 +3,10 @@
 import { groupBy } from "../../../shared/fieldpath/collections.ts";
 import { readObjectKey } from "../../../shared/manifest/objectKey.ts";
 import type { Target } from "../../../shared/ownership/references.ts";
-import { generatedSourceKind } from "../../io/files/index/providedNames.ts";
-import type { ApplyUnit } from "../../repository/deployers/applyUnit.ts";
-import { listWrittenLinks, type WrittenLink } from "../../unit/queries/writtenLinks.ts";
-import type { PredictedUnit } from "../../unit/types/plan.ts";
+import { generatedSourceKind } from "../../io/files/public.ts";
+import type { ApplyUnit } from "../../repository/deployers/public.ts";
+import { listWrittenLinks, type WrittenLink } from "../../unit/queries/public.ts";
+import type { PredictedUnit } from "../../unit/types/public.ts";
 import type { ReferenceContext } from "../ordering/brokenReferences.ts";
 import { createRootFinder, getDestinationId } from "../placement/environments.ts";
 import type { UnitSelection } from "../selection/selectUnits.ts";

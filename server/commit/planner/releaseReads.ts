@@ -3,14 +3,11 @@
  * its manifest. A Secret among the saved live objects is used without that flag.
  */
 
-import type { ApplyUnit } from "../../repository/deployers/applyUnit.ts";
-import { getToolProfile } from "../../repository/deployers/tools.ts";
-import type { RenderContext } from "../../repository/render/renderer.ts";
-import type { LastReleaseReader, ReleaseReadResult } from "../../unit/liveState/chartTargets.ts";
-import { describeRelease } from "../../unit/liveState/releases.ts";
-import { listSentObjects } from "../../unit/plan/summary.ts";
-import type { PlanOptions } from "../../unit/types/plan.ts";
-import type { PlanningSession } from "../../unit/types/session.ts";
+import { type ApplyUnit, getToolProfile } from "../../repository/deployers/public.ts";
+import type { RenderContext } from "../../repository/render/public.ts";
+import { describeRelease, type LastReleaseReader, type ReleaseReadResult } from "../../unit/liveState/public.ts";
+import { listSentObjects } from "../../unit/plan/public.ts";
+import type { PlanningSession, PlanOptions } from "../../unit/types/public.ts";
 
 export interface HelmReleaseReader {
   /** Render options that let Helm reuse the values stored in the last release. */

@@ -8,7 +8,6 @@ import { stringAt, type Value } from "../../../shared/fieldpath/value.ts";
 import { splitDocuments } from "../../../shared/manifest/documents.ts";
 import { readDocumentsAsKubectl } from "../../../shared/manifest/kubectlValues.ts";
 import type { CustomKind } from "../../../shared/schema/fromCrd.ts";
-import type { WorkspaceFiles } from "../../io/files/files.ts";
 import {
   type CrdWithFile,
   createWorkspaceCrdIndex,
@@ -16,9 +15,10 @@ import {
   isCrd,
   namespacePattern,
   parseCrds,
-} from "../../io/files/index/customKinds.ts";
-import type { RenderedUnit } from "../../repository/catalog/renderings.ts";
-import type { InputFileText } from "../../unit/types/plan.ts";
+  type WorkspaceFiles,
+} from "../../io/files/public.ts";
+import type { RenderedUnit } from "../../repository/catalog/public.ts";
+import type { InputFileText } from "../../unit/types/public.ts";
 
 /**
  * Returns a factory for each unit's `Files` view. `inputs` are the files that are checked together: a Namespace in any of them counts as

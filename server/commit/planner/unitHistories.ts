@@ -1,13 +1,10 @@
 /** Tells a deployer what its live object and the clone held before the commit. Each list and each Git command runs once for all units. */
 import path from "node:path";
 import { getOrCompute } from "../../../shared/fieldpath/collections.ts";
-import type { WorkspaceFiles } from "../../io/files/files.ts";
-import { isWithin, toSlashes } from "../../io/files/findFiles.ts";
-import { listChangedNames } from "../../io/files/git/revision.ts";
-import { listRefs, type Refs } from "../../io/remoteSources/localRevisions.ts";
-import type { UnitHistory } from "../../repository/deployers/deployer.ts";
-import type { Plan } from "../../unit/types/plan.ts";
-import type { PlanningSession } from "../../unit/types/session.ts";
+import { isWithin, listChangedNames, toSlashes, type WorkspaceFiles } from "../../io/files/public.ts";
+import { listRefs, type Refs } from "../../io/remoteSources/public.ts";
+import type { UnitHistory } from "../../repository/deployers/public.ts";
+import type { Plan, PlanningSession } from "../../unit/types/public.ts";
 import { findLiveController } from "./liveController.ts";
 
 export function createUnitHistories(files: WorkspaceFiles, getSession: () => PlanningSession): (plan: Plan) => Promise<UnitHistory> {

@@ -1,14 +1,15 @@
 /** Opens the indexes and the catalog of a working tree and of its revisions. */
 
-import { createWorkspaceFiles, type WorkspaceFilesOptions } from "../../io/files/files.ts";
-import type { Revision } from "../../io/files/git/revision.ts";
-import { toMountPath } from "../../io/files/mounts.ts";
-import { removeWorkspaceFromPath } from "../../io/files/programs/findProgram.ts";
-import { type CatalogOptions, createCatalog } from "../../repository/catalog/catalog.ts";
-import type { Workspace } from "../../repository/catalog/model.ts";
-import { createSharedHelmRuns } from "../../repository/render/helm/sharedRuns.ts";
-import { createSharedKustomizeOutputs } from "../../repository/render/kustomize/sharedOutputs.ts";
-import type { SessionOptions } from "../../unit/types/session.ts";
+import {
+  createWorkspaceFiles,
+  type Revision,
+  removeWorkspaceFromPath,
+  toMountPath,
+  type WorkspaceFilesOptions,
+} from "../../io/files/public.ts";
+import { type CatalogOptions, createCatalog, type Workspace } from "../../repository/catalog/public.ts";
+import { createSharedHelmRuns, createSharedKustomizeOutputs } from "../../repository/render/public.ts";
+import type { SessionOptions } from "../../unit/types/public.ts";
 import type { ServiceOptions } from "../selection/openUnitTree.ts";
 
 export interface WorkspaceOptions extends Omit<SessionOptions, "files" | "renderings" | "openService"> {

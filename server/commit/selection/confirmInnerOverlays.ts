@@ -2,11 +2,10 @@
 
 import { getOrCompute, groupByEachKey } from "../../../shared/fieldpath/collections.ts";
 import { readObjectKey } from "../../../shared/manifest/objectKey.ts";
-import { type InnerUnit, judgeInnerUnit } from "../../repository/catalog/innerUnits.ts";
-import type { ApplyUnit } from "../../repository/deployers/applyUnit.ts";
-import { getObjectId } from "../../repository/deployers/objectId.ts";
-import type { Rendering } from "../../repository/render/model.ts";
-import type { Plan } from "../../unit/types/plan.ts";
+import { type InnerUnit, judgeInnerUnit } from "../../repository/catalog/public.ts";
+import { type ApplyUnit, getObjectId } from "../../repository/deployers/public.ts";
+import type { Rendering } from "../../repository/render/public.ts";
+import type { Plan } from "../../unit/types/public.ts";
 import { toEvidence } from "../placement/unitEvidence.ts";
 import { flatMapUnits } from "../planner/concurrency.ts";
 import { type Planner, planSelectedUnit } from "../planner/planSelection.ts";

@@ -4,12 +4,9 @@
  */
 
 import path from "node:path";
-import { isWithin } from "../../io/files/findFiles.ts";
-import { pathExists } from "../../io/files/git/repository.ts";
-import type { ApplyDeclaration } from "../../io/files/index/declarations.ts";
-import { getUnitEntryFile } from "../../repository/catalog/units.ts";
-import { unitDiscoveries } from "../../repository/deployers/registry.ts";
-import { getToolProfile } from "../../repository/deployers/tools.ts";
+import { type ApplyDeclaration, isWithin, pathExists } from "../../io/files/public.ts";
+import { getUnitEntryFile } from "../../repository/catalog/public.ts";
+import { getToolProfile, unitDiscoveries } from "../../repository/deployers/public.ts";
 import { fetchLiveController } from "../planner/liveController.ts";
 import type { Planner } from "../planner/planSelection.ts";
 import type { UnitSelection } from "./selectUnits.ts";

@@ -5,12 +5,9 @@
 
 import { getOrCompute, groupBy } from "../../../shared/fieldpath/collections.ts";
 import { stringAt } from "../../../shared/fieldpath/value.ts";
-import { countLevelsToCommonFolder } from "../../io/files/findFiles.ts";
-import { formatKindAndName } from "../../io/files/index/indexedFile.ts";
-import { findReleasesConfiguredByFile } from "../../repository/catalog/fileRenderings.ts";
-import { listUnitAndAncestors } from "../../repository/catalog/unitFinder.ts";
-import { uniqueById } from "../../repository/catalog/units.ts";
-import type { ApplyUnit } from "../../repository/deployers/applyUnit.ts";
+import { countLevelsToCommonFolder, formatKindAndName } from "../../io/files/public.ts";
+import { findReleasesConfiguredByFile, listUnitAndAncestors, uniqueById } from "../../repository/catalog/public.ts";
+import type { ApplyUnit } from "../../repository/deployers/public.ts";
 import { flatMapUnits } from "../planner/concurrency.ts";
 import type { Planner } from "../planner/planSelection.ts";
 import type { UnitSelection } from "./selectUnits.ts";

@@ -1,11 +1,10 @@
 /** Decides which apply units the input files belong to, and whether to plan all of each unit or only some of its objects. */
 import path from "node:path";
 import { groupBy } from "../../../shared/fieldpath/collections.ts";
-import type { WorkspaceFiles } from "../../io/files/files.ts";
-import { findInnerUnits, type InnerUnit } from "../../repository/catalog/innerUnits.ts";
-import type { Workspace } from "../../repository/catalog/model.ts";
-import { type ApplyUnit, createFilesUnit, getRepositoryRelativeName } from "../../repository/deployers/applyUnit.ts";
-import type { InputFileText } from "../../unit/types/plan.ts";
+import type { WorkspaceFiles } from "../../io/files/public.ts";
+import { findInnerUnits, type InnerUnit, type Workspace } from "../../repository/catalog/public.ts";
+import { type ApplyUnit, createFilesUnit, getRepositoryRelativeName } from "../../repository/deployers/public.ts";
+import type { InputFileText } from "../../unit/types/public.ts";
 import { findUnrenderedSource, isJsonnetOfOtherUnit, isStaticPod, isUnlistedBelowKustomization, isUnusedInput } from "./unappliedInputs.ts";
 
 export interface UnitSelection {

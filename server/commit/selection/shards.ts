@@ -1,9 +1,8 @@
 /** Splits the units of a run into shares, which separate jobs check. */
 
 import { createHash } from "node:crypto";
-import type { ApplyUnit } from "../../repository/deployers/applyUnit.ts";
-import { unitDiscoveries } from "../../repository/deployers/registry.ts";
-import type { UnitFilter } from "../../unit/types/plan.ts";
+import { type ApplyUnit, unitDiscoveries } from "../../repository/deployers/public.ts";
+import type { UnitFilter } from "../../unit/types/public.ts";
 import { getUnitOrdering } from "../ordering/unitOrder.ts";
 import { flatMapUnits } from "../planner/concurrency.ts";
 import type { UnitSelection } from "./selectUnits.ts";

@@ -4,14 +4,16 @@ import { stringAt, valueAt } from "../../../shared/fieldpath/value.ts";
 import { couldBeManifest } from "../../../shared/manifest/couldBeManifest.ts";
 import { readDocumentsAsKubectl } from "../../../shared/manifest/kubectlValues.ts";
 import { maxDocumentLength } from "../../../shared/manifest/parseDocument.ts";
-import type { WorkspaceFiles } from "../../io/files/files.ts";
-import { listFolderAndAncestors } from "../../io/files/findFiles.ts";
-import { kustomizationNames } from "../../io/files/index/kustomization.ts";
-import type { UnitCatalog, Workspace } from "../../repository/catalog/model.ts";
-import { listUnitAndAncestors } from "../../repository/catalog/unitFinder.ts";
-import { type ApplyUnit, createFilesUnit, getRepositoryRelativeName, type NotCheckedReason } from "../../repository/deployers/applyUnit.ts";
-import { getToolProfile } from "../../repository/deployers/tools.ts";
-import type { InputFileText } from "../../unit/types/plan.ts";
+import { kustomizationNames, listFolderAndAncestors, type WorkspaceFiles } from "../../io/files/public.ts";
+import { listUnitAndAncestors, type UnitCatalog, type Workspace } from "../../repository/catalog/public.ts";
+import {
+  type ApplyUnit,
+  createFilesUnit,
+  getRepositoryRelativeName,
+  getToolProfile,
+  type NotCheckedReason,
+} from "../../repository/deployers/public.ts";
+import type { InputFileText } from "../../unit/types/public.ts";
 
 /** Whether a file that the user did not name is left out by the kustomizations around it. */
 export function isUnusedInput(

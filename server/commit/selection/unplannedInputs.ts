@@ -1,17 +1,13 @@
 /** Accounts for the units and files that yield no planned object, so that none of them goes unreported. */
 import path from "node:path";
-import { buildFails } from "../../checks/rules/deployment/buildFails.ts";
-import { unusedFile } from "../../checks/rules/deployment/unusedFile.ts";
-import type { WorkspaceFiles } from "../../io/files/files.ts";
-import type { Workspace } from "../../repository/catalog/model.ts";
-import type { RenderedUnit } from "../../repository/catalog/renderings.ts";
-import { getUnitEntryFile } from "../../repository/catalog/units.ts";
-import { getRepositoryRelativeName, locateFileStart, type SourceLocation } from "../../repository/deployers/applyUnit.ts";
-import { describeUnexpectedError } from "../../repository/render/refusals.ts";
-import { createUnitFinding } from "../../unit/builds/unitFindings.ts";
-import { assemblePlan } from "../../unit/plan/fragment.ts";
-import type { UnitFinding } from "../../unit/types/findings.ts";
-import type { Gap, InputFileText, Plan, RuleSettings } from "../../unit/types/plan.ts";
+import { buildFails, unusedFile } from "../../checks/rules/public.ts";
+import type { WorkspaceFiles } from "../../io/files/public.ts";
+import { getUnitEntryFile, type RenderedUnit, type Workspace } from "../../repository/catalog/public.ts";
+import { getRepositoryRelativeName, locateFileStart, type SourceLocation } from "../../repository/deployers/public.ts";
+import { describeUnexpectedError } from "../../repository/render/public.ts";
+import { createUnitFinding } from "../../unit/builds/public.ts";
+import { assemblePlan } from "../../unit/plan/public.ts";
+import type { Gap, InputFileText, Plan, RuleSettings, UnitFinding } from "../../unit/types/public.ts";
 import type { UnitSelection } from "./selectUnits.ts";
 import { findDisabledEntry, isStaticPod } from "./unappliedInputs.ts";
 

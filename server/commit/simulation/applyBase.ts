@@ -16,11 +16,16 @@ import { maskSecret } from "../../../shared/ownership/secrets.ts";
 import type { Snapshot } from "../../../shared/ownership/snapshot.ts";
 import type { ObjectKey, StoredRelease } from "../../io/cluster/ports.ts";
 import { hashWithProcessKey } from "../../io/files/processDigest.ts";
-import type { RenderedUnit } from "../../repository/catalog/renderings.ts";
-import { listTrackingMetadata, storesRelease, type TrackingMetadata } from "../../repository/deployers/appliedState.ts";
-import type { ApplyUnit } from "../../repository/deployers/applyUnit.ts";
-import { getToolProfile, isSyncHook } from "../../repository/deployers/tools.ts";
-import { listRenderProblems } from "../../unit/builds/buildFailures.ts";
+import type { RenderedUnit } from "../../repository/catalog/public.ts";
+import {
+  type ApplyUnit,
+  getToolProfile,
+  isSyncHook,
+  listTrackingMetadata,
+  storesRelease,
+  type TrackingMetadata,
+} from "../../repository/deployers/public.ts";
+import { listRenderProblems } from "../../unit/builds/public.ts";
 import type { BaseGap } from "../changes/unreadableInputs.ts";
 import { planSelectedUnit } from "../planner/planSelection.ts";
 import type { UnitSelection } from "../selection/selectUnits.ts";

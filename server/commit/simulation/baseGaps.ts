@@ -3,12 +3,10 @@ import { stringAt } from "../../../shared/fieldpath/value.ts";
 import { readDocumentsAsKubectl } from "../../../shared/manifest/kubectlValues.ts";
 import { maxDocumentLength } from "../../../shared/manifest/parseDocument.ts";
 import { nameContainsPlaceholder } from "../../../shared/manifest/placeholders.ts";
-import { type Mount, toMountPath } from "../../io/files/mounts.ts";
-import { getErrorCode, readRegularFile } from "../../io/files/regularFile.ts";
-import { decodeText } from "../../io/files/textEncoding.ts";
-import type { RenderedUnit } from "../../repository/catalog/renderings.ts";
-import type { ApplyUnit } from "../../repository/deployers/applyUnit.ts";
-import { listRenderProblems } from "../../unit/builds/buildFailures.ts";
+import { decodeText, getErrorCode, type Mount, readRegularFile, toMountPath } from "../../io/files/public.ts";
+import type { RenderedUnit } from "../../repository/catalog/public.ts";
+import type { ApplyUnit } from "../../repository/deployers/public.ts";
+import { listRenderProblems } from "../../unit/builds/public.ts";
 import type { BaseGap } from "../changes/unreadableInputs.ts";
 
 export function describeUnrendered({ name }: ApplyUnit, code: BaseGap["code"] = "failed"): BaseGap {

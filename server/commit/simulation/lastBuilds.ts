@@ -3,11 +3,8 @@
  * base for it, and applies the unit as it was then.
  */
 
-import type { Revision } from "../../io/files/git/revision.ts";
-import { toMountPath, toWorkingTreePath } from "../../io/files/mounts.ts";
-import { findInputRefusal } from "../../io/files/readPolicy.ts";
-import { readTextFile } from "../../io/files/regularFile.ts";
-import type { ApplyUnit } from "../../repository/deployers/applyUnit.ts";
+import { findInputRefusal, type Revision, readTextFile, toMountPath, toWorkingTreePath } from "../../io/files/public.ts";
+import type { ApplyUnit } from "../../repository/deployers/public.ts";
 import type { UnitChanges } from "../changes/affectedUnits.ts";
 import { createFileClosure, createTextLoader, hasChangedInput, type Sides } from "../changes/changedInputs.ts";
 import { printDeclaration } from "../changes/reach.ts";

@@ -5,12 +5,15 @@
 import { groupByEachKey } from "../../../shared/fieldpath/collections.ts";
 import { isMap, type Value } from "../../../shared/fieldpath/value.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";
-import { toWorkingTreePath } from "../../io/files/mounts.ts";
-import { createGeneratorStatus } from "../../repository/deployers/appliedState.ts";
-import type { ApplyUnit } from "../../repository/deployers/applyUnit.ts";
-import { isOwnedBy, toControllerObject } from "../../repository/deployers/deployer.ts";
-import { getObjectId } from "../../repository/deployers/objectId.ts";
-import { isGenerator } from "../../repository/deployers/registry.ts";
+import { toWorkingTreePath } from "../../io/files/public.ts";
+import {
+  type ApplyUnit,
+  createGeneratorStatus,
+  getObjectId,
+  isGenerator,
+  isOwnedBy,
+  toControllerObject,
+} from "../../repository/deployers/public.ts";
 import type { UnitChanges } from "../changes/affectedUnits.ts";
 import type { Sides } from "../changes/changedInputs.ts";
 import type { BaseGap } from "../changes/unreadableInputs.ts";

@@ -7,11 +7,10 @@ import { isMap, listAt, stringAt, type Value, valueAt } from "../../../shared/fi
 import { readDocumentsAsKubectl } from "../../../shared/manifest/kubectlValues.ts";
 import { findBundledKind } from "../../../shared/schema/bundled.ts";
 import type { Cluster, ObjectKey, StoredRelease, StoredReleaseResult } from "../../io/cluster/ports.ts";
-import { formatKindAndName } from "../../io/files/index/indexedFile.ts";
-import type { RenderedUnit } from "../../repository/catalog/renderings.ts";
-import type { ApplyUnit } from "../../repository/deployers/applyUnit.ts";
-import { getToolProfile, isSyncHook } from "../../repository/deployers/tools.ts";
-import { addRenderOmissions } from "../../repository/render/refusals.ts";
+import { formatKindAndName } from "../../io/files/public.ts";
+import type { RenderedUnit } from "../../repository/catalog/public.ts";
+import { type ApplyUnit, getToolProfile, isSyncHook } from "../../repository/deployers/public.ts";
+import { addRenderOmissions } from "../../repository/render/public.ts";
 import type { BaseGap } from "../changes/unreadableInputs.ts";
 import type { Planner } from "../planner/planSelection.ts";
 import type { UnitSelection } from "../selection/selectUnits.ts";

@@ -3,11 +3,10 @@
 import { groupBy } from "../../../shared/fieldpath/collections.ts";
 import { printJson } from "../../../shared/fieldpath/json.ts";
 import { nameContainsPlaceholder } from "../../../shared/manifest/placeholders.ts";
-import type { Revision } from "../../io/files/git/revision.ts";
-import { formatKindAndName } from "../../io/files/index/indexedFile.ts";
-import type { RenderedUnit } from "../../repository/catalog/renderings.ts";
-import { hasFieldSetInFile, type RenderedObject } from "../../repository/render/model.ts";
-import type { Gap, PlannedObject, PredictedUnit } from "../../unit/types/plan.ts";
+import { formatKindAndName, type Revision } from "../../io/files/public.ts";
+import type { RenderedUnit } from "../../repository/catalog/public.ts";
+import { hasFieldSetInFile, type RenderedObject } from "../../repository/render/public.ts";
+import type { Gap, PlannedObject, PredictedUnit } from "../../unit/types/public.ts";
 import { listChangedReferences, listChangedVariables, usesVariable } from "../changes/compareBuilds.ts";
 
 /** Takes such objects for unchanged, and puts such encrypted files out of scope. `renderings` are undefined for plain manifests. */

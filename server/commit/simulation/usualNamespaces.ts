@@ -3,10 +3,9 @@
  * usually has it.
  */
 import { memoize } from "../../../shared/fieldpath/collections.ts";
-import type { WorkspaceFiles } from "../../io/files/files.ts";
-import type { GitOpsObject } from "../../io/files/index/gitOps.ts";
-import type { RenderedUnit } from "../../repository/catalog/renderings.ts";
-import { findDeployer } from "../../repository/deployers/registry.ts";
+import type { GitOpsObject, WorkspaceFiles } from "../../io/files/public.ts";
+import type { RenderedUnit } from "../../repository/catalog/public.ts";
+import { findDeployer } from "../../repository/deployers/public.ts";
 
 /** Memoized, because a session tells deployer objects apart by identity. */
 const placeDeployer = memoize((deployer: GitOpsObject): GitOpsObject => {

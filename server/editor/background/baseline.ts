@@ -1,9 +1,7 @@
 /** Opens the commit that the user's changes start from, with the workspaces that are kept for as long as it stays the same. */
 import type { ChangeBase } from "../../../shared/changeBase.ts";
-import { openServiceWorkspaces, type WorkspaceOptions } from "../../commit/planner/workspaces.ts";
-import { findBaseOfRepository, listCommittedFiles } from "../../io/files/git/changeBase.ts";
-import { openRevision, type Revision } from "../../io/files/git/revision.ts";
-import { toMountPath } from "../../io/files/mounts.ts";
+import { openServiceWorkspaces, type WorkspaceOptions } from "../../commit/planner/public.ts";
+import { findBaseOfRepository, listCommittedFiles, openRevision, type Revision, toMountPath } from "../../io/files/public.ts";
 import { isInputIn, readTexts, type TextsByPath, UnreadableInputError } from "./changedTexts.ts";
 import { type KeptWorkspace, keepWorkspace } from "./keptWorkspace.ts";
 import { withSavedObjectsOf } from "./oldProblems.ts";

@@ -1,13 +1,18 @@
 /** Reads both sides of the user's changes: the files that `check -R` would take as inputs, with the editor's unsaved texts. */
 
 import path from "node:path";
-import { mapConcurrently } from "../../io/async/mapConcurrently.ts";
-import { getDisplayName, isWithin } from "../../io/files/findFiles.ts";
-import { isInputName } from "../../io/files/inputNames.ts";
-import { projectConfigName } from "../../io/files/projectConfig.ts";
-import { findInputRefusal } from "../../io/files/readPolicy.ts";
-import { findStats, getErrorCode, readTextFile } from "../../io/files/regularFile.ts";
-import type { InputFileText } from "../../unit/types/plan.ts";
+import { mapConcurrently } from "../../io/async/public.ts";
+import {
+  findInputRefusal,
+  findStats,
+  getDisplayName,
+  getErrorCode,
+  isInputName,
+  isWithin,
+  projectConfigName,
+  readTextFile,
+} from "../../io/files/public.ts";
+import type { InputFileText } from "../../unit/types/public.ts";
 
 export type TextsByPath = ReadonlyMap<string, string>;
 

@@ -1,8 +1,8 @@
 /** Notes which reads of a plan the cluster did not answer or refused, and finds out when that is over. */
-import { computeBackoffMs } from "../../io/async/backoff.ts";
+import { computeBackoffMs } from "../../io/async/public.ts";
 import type { Cluster, ClusterTarget, ObjectKey, ObjectList, ObjectReadResult, ReleaseObjects } from "../../io/cluster/ports.ts";
-import { getObjectId } from "../../repository/deployers/objectId.ts";
-import { getTargetId } from "../../unit/openFiles/targets.ts";
+import { getObjectId } from "../../repository/deployers/public.ts";
+import { getTargetId } from "../../unit/openFiles/public.ts";
 
 export interface ReadFailure {
   /** `refused` may concern one kind only. */

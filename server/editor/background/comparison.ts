@@ -1,16 +1,11 @@
 import type { ChangeBase } from "../../../shared/changeBase.ts";
 import { couldBeManifest } from "../../../shared/manifest/couldBeManifest.ts";
-import { createOwnershipService } from "../../commit/planner/ownershipService.ts";
-import { createPredictionCache } from "../../commit/planner/predictionCache.ts";
-import type { WorkspaceOptions } from "../../commit/planner/workspaces.ts";
+import { createOwnershipService, createPredictionCache, type WorkspaceOptions } from "../../commit/planner/public.ts";
 import { createUnknownCluster } from "../../commit/simulation/unknownCluster.ts";
 import type { Cluster } from "../../io/cluster/ports.ts";
-import { isWithin } from "../../io/files/findFiles.ts";
-import type { Revision } from "../../io/files/git/revision.ts";
-import { toMountPath } from "../../io/files/mounts.ts";
-import type { ResolvedProjectConfig } from "../../io/files/projectConfig.ts";
-import { selectListedFiles } from "../../unit/plan/openChanges.ts";
-import type { OwnershipService, Plan, PlanOptions, PredictionCache } from "../../unit/types/plan.ts";
+import { isWithin, type ResolvedProjectConfig, type Revision, toMountPath } from "../../io/files/public.ts";
+import { selectListedFiles } from "../../unit/plan/public.ts";
+import type { OwnershipService, Plan, PlanOptions, PredictionCache } from "../../unit/types/public.ts";
 import { type Baseline, holdsFor, listBaseInputs, openBase, openBaseline, type Reference, renderFor } from "./baseline.ts";
 import {
   describeStates,

@@ -3,10 +3,9 @@
  * answered for that object. What the cluster did show, such as a conflict, is kept.
  */
 import type { ObjectKey } from "../../io/cluster/ports.ts";
-import { getObjectId, type ObjectId } from "../../repository/deployers/objectId.ts";
-import { losesData } from "../../unit/plan/dataLoss.ts";
-import { isForOtherCluster } from "../../unit/plan/otherCluster.ts";
-import type { Plan, PlannedObject, SourceTexts } from "../../unit/types/plan.ts";
+import { getObjectId, type ObjectId } from "../../repository/deployers/public.ts";
+import { isForOtherCluster, losesData } from "../../unit/plan/public.ts";
+import type { Plan, PlannedObject, SourceTexts } from "../../unit/types/public.ts";
 
 /** What one unit takes from its plan against the base: all of it, or these objects and the unit's own losses. */
 export type Supplement = "whole" | ReadonlySet<ObjectId>;

@@ -1,11 +1,9 @@
 /** A workspace that serves one plan after another. A service would read the whole repository each time; here only what an edit touched is. */
 
 import path from "node:path";
-import { kustomizationNames } from "../../io/files/index/kustomization.ts";
-import { projectConfigName } from "../../io/files/projectConfig.ts";
-import { createKeptParents } from "../../repository/catalog/keptParents.ts";
-import type { Workspace } from "../../repository/catalog/model.ts";
-import { getToolProfile } from "../../repository/deployers/tools.ts";
+import { kustomizationNames, projectConfigName } from "../../io/files/public.ts";
+import { createKeptParents, type Workspace } from "../../repository/catalog/public.ts";
+import { getToolProfile } from "../../repository/deployers/public.ts";
 import type { TextsByPath } from "./changedTexts.ts";
 
 export interface KeptWorkspace extends Workspace {

@@ -3,7 +3,7 @@ import { printJson } from "../../../shared/fieldpath/json.ts";
 import { isMap, listAt, stringAt, valueAt } from "../../../shared/fieldpath/value.ts";
 import type { Cluster, ClusterTarget, ObjectKey, ObjectReadResult } from "../../io/cluster/ports.ts";
 import { hashWithProcessKey } from "../../io/files/processDigest.ts";
-import { getClusterObjectId } from "../../unit/openFiles/targets.ts";
+import { getClusterObjectId } from "../../unit/openFiles/public.ts";
 
 export interface LiveReads {
   /** Wraps the editor's client, so that whatever it reads for open files is compared too. */

@@ -1,15 +1,11 @@
 /** Marks the problems that were there before the user's changes: those that the base has too, against the same cluster. */
 
 import { getOrCompute, groupBy, memoize } from "../../../shared/fieldpath/collections.ts";
-import type { Revision } from "../../io/files/git/revision.ts";
-import { toWorkingTreePath } from "../../io/files/mounts.ts";
-import type { Workspace } from "../../repository/catalog/model.ts";
-import { getObjectId } from "../../repository/deployers/objectId.ts";
-import { losesData } from "../../unit/plan/dataLoss.ts";
-import { identifyAcrossRevisions, markPreexisting } from "../../unit/plan/preexisting.ts";
-import { listFindings } from "../../unit/plan/summary.ts";
-import type { PlanFinding } from "../../unit/types/findings.ts";
-import type { OwnershipService, Plan, PlannedObject, PredictionCache } from "../../unit/types/plan.ts";
+import { type Revision, toWorkingTreePath } from "../../io/files/public.ts";
+import type { Workspace } from "../../repository/catalog/public.ts";
+import { getObjectId } from "../../repository/deployers/public.ts";
+import { identifyAcrossRevisions, listFindings, losesData, markPreexisting } from "../../unit/plan/public.ts";
+import type { OwnershipService, Plan, PlanFinding, PlannedObject, PredictionCache } from "../../unit/types/public.ts";
 import { isAppliedAsWhole } from "../views/changes/ownProblems.ts";
 
 /** A plan of the base holds for as long as the predictions that were made with the same live objects. */

@@ -2,12 +2,12 @@
 
 import { getOrCompute } from "../../../shared/fieldpath/collections.ts";
 import { readObjectKey } from "../../../shared/manifest/objectKey.ts";
-import type { WorkspaceOptions } from "../../commit/planner/workspaces.ts";
+import type { WorkspaceOptions } from "../../commit/planner/public.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";
-import { findRepositoryRoot } from "../../io/files/findFiles.ts";
+import { findRepositoryRoot } from "../../io/files/public.ts";
 import { formatStackWithoutMessage } from "../../io/process/safeStack.ts";
-import { rankByUrgency } from "../../unit/plan/summary.ts";
-import type { Plan } from "../../unit/types/plan.ts";
+import { rankByUrgency } from "../../unit/plan/public.ts";
+import type { Plan } from "../../unit/types/public.ts";
 import { type ComparisonPlanner, type ComparisonRequest, createComparisonPlanner } from "./comparison.ts";
 import type { LiveReads } from "./liveReads.ts";
 import type { Changes, ChangesQueries, Comparison } from "./model.ts";

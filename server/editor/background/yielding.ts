@@ -1,7 +1,7 @@
 /** A plan of many units shares its thread with the open files, and must let their keystrokes through. */
 import { setImmediate, setTimeout } from "node:timers/promises";
-import type { Workspace } from "../../repository/catalog/model.ts";
-import type { InputFileText, OwnershipService, Plan } from "../../unit/types/plan.ts";
+import type { Workspace } from "../../repository/catalog/public.ts";
+import type { InputFileText, OwnershipService, Plan } from "../../unit/types/public.ts";
 
 const [sliceMs, keystrokeMs] = [1, 15];
 

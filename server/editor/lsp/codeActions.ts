@@ -4,8 +4,8 @@ import type { TextDocument } from "vscode-languageserver-textdocument";
 import { rangesTouch } from "../../../shared/manifest/model.ts";
 import { formatCount, toSanitizedLine } from "../../../shared/ownership/words.ts";
 import { removeUnownedFieldsCommand, type UnownedFieldsScope, unownedFieldsRequest } from "../../../shared/protocol/fixes.ts";
-import { maxExportLength } from "../../unit/queries/exportFix.ts";
-import type { UnownedFieldRemoval } from "../../unit/types/unowned.ts";
+import { maxExportLength } from "../../unit/queries/public.ts";
+import type { UnownedFieldRemoval } from "../../unit/types/public.ts";
 import type { Session } from "../session/model.ts";
 import { handleRequest, type LspHandlerContext } from "./feature.ts";
 import {

@@ -5,8 +5,8 @@ import { type ApplyFixParams, applyFixCommand, showStatusMenuCommand } from "../
 import { toSanitizedLine } from "../../../shared/ownership/words.ts";
 import { removeUnownedFieldsCommand, type UnownedFieldsScope } from "../../../shared/protocol/fixes.ts";
 import { type PreviewTarget, previewApplyCommand } from "../../../shared/protocol/preview.ts";
-import { getViewObjectId } from "../../unit/plan/viewIds.ts";
-import type { LensStep, LocatedLens } from "../../unit/types/session.ts";
+import { getViewObjectId } from "../../unit/plan/public.ts";
+import type { LensStep, LocatedLens } from "../../unit/types/public.ts";
 
 /** A lens is grey text, and the icon of the quick fixes marks the one to click. */
 const fixPrefix = "$(lightbulb) Fix: ";

@@ -11,9 +11,9 @@ import {
   openLiveObjectCommand,
   refreshCommand,
 } from "../../../shared/messages.ts";
-import type { HoverAction } from "../../checks/hovers/hover.ts";
-import { escapeMarkdown } from "../../checks/printers/markdown.ts";
-import type { LocatedHover } from "../../unit/types/session.ts";
+import type { HoverAction } from "../../checks/hovers/public.ts";
+import { escapeMarkdown } from "../../checks/printers/public.ts";
+import type { LocatedHover } from "../../unit/types/public.ts";
 
 /** The maximum number of fixes linked in a hover. The others remain available in the editor's quick fix menu. */
 const maxLinkedFixes = 3;

@@ -5,8 +5,7 @@ import type { LiveObjectUnavailable, MigrateFilesParams, MigrateFilesResponse } 
 import { predictMigration } from "../../../shared/ownership/migration.ts";
 import type { Snapshot } from "../../../shared/ownership/snapshot.ts";
 import { replaceUnsafeCharacters } from "../../../shared/ownership/words.ts";
-import { buildMigrationDiff } from "../../checks/printers/migration.ts";
-import { writeUndoScript } from "../../commit/migrate/commands.ts";
+import { buildMigrationDiff } from "../../checks/printers/public.ts";
 import {
   describeMigrationVerdict,
   describeUncheckedInputs,
@@ -15,12 +14,13 @@ import {
   type MigrationPlan,
   mergeMigrationPlans,
   planMigration,
-} from "../../commit/migrate/plan.ts";
+  writeUndoScript,
+} from "../../commit/migrate/public.ts";
 import type { Log } from "../../io/cluster/ports.ts";
-import { getErrorCode, readTextFile } from "../../io/files/regularFile.ts";
-import { listSentObjects } from "../../unit/plan/summary.ts";
-import { explainNoLiveObject } from "../../unit/queries/liveDocuments.ts";
-import type { InputFileText } from "../../unit/types/plan.ts";
+import { getErrorCode, readTextFile } from "../../io/files/public.ts";
+import { listSentObjects } from "../../unit/plan/public.ts";
+import { explainNoLiveObject } from "../../unit/queries/public.ts";
+import type { InputFileText } from "../../unit/types/public.ts";
 import type { Session } from "../session/model.ts";
 import { toFilePath, toFilePaths } from "./editorSettings.ts";
 

@@ -29,11 +29,9 @@ import {
 } from "../../../shared/messages.ts";
 import type { Severity } from "../../../shared/ownership/finding.ts";
 import { toSanitizedLine } from "../../../shared/ownership/words.ts";
-import { buildWriteDiff } from "../../checks/printers/explainWrite.ts";
-import { toLineRange } from "../../unit/plan/viewIds.ts";
-import type { FileFinding, FileFix, FileOperation } from "../../unit/types/findings.ts";
-import type { DryRunReport } from "../../unit/types/plan.ts";
-import type { DryRunProposal, ExplainedWrite } from "../../unit/types/session.ts";
+import { buildWriteDiff } from "../../checks/printers/public.ts";
+import { toLineRange } from "../../unit/plan/public.ts";
+import type { DryRunProposal, DryRunReport, ExplainedWrite, FileFinding, FileFix, FileOperation } from "../../unit/types/public.ts";
 import type { ClientAbilities } from "./abilities.ts";
 
 export function toProtocolRange(document: TextDocument, { start, end }: Range): ProtocolRange {

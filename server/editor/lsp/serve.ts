@@ -14,7 +14,7 @@ import {
 import { fetchHostNotAllowedNotification } from "../../../shared/messages.ts";
 import type { Cluster, Log } from "../../io/cluster/ports.ts";
 import { formatStackWithoutMessage } from "../../io/process/safeStack.ts";
-import type { SessionOptions } from "../../unit/types/session.ts";
+import type { SessionOptions } from "../../unit/types/public.ts";
 import type { Session } from "../session/model.ts";
 import { type ClientAbilities, readClientAbilities } from "./abilities.ts";
 import {

@@ -18,12 +18,17 @@ import {
   treeNodeLiveObjectRequest,
   unitProblemsRequest,
 } from "../../../shared/protocol/units.ts";
-import { printBeforeAndAfter } from "../../checks/printers/stateDiff.ts";
-import { foldProblems } from "../../unit/plan/foldProblems.ts";
-import { listFindingsForEditor } from "../../unit/plan/listedFindings.ts";
-import { countActions, formatActionCounts } from "../../unit/plan/summary.ts";
-import { getViewFindingId, getViewObjectId, toFileLocation } from "../../unit/plan/viewIds.ts";
-import { buildLiveObjectResponse } from "../../unit/queries/liveObjectText.ts";
+import { printBeforeAndAfter } from "../../checks/printers/public.ts";
+import {
+  countActions,
+  foldProblems,
+  formatActionCounts,
+  getViewFindingId,
+  getViewObjectId,
+  listFindingsForEditor,
+  toFileLocation,
+} from "../../unit/plan/public.ts";
+import { buildLiveObjectResponse } from "../../unit/queries/public.ts";
 import type { Changes } from "../background/model.ts";
 import { describeHarmfulChanges } from "../queries/changeStatus.ts";
 import type { Session } from "../session/model.ts";

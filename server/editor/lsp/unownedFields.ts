@@ -2,8 +2,8 @@
 import type { TextDocument } from "vscode-languageserver-textdocument";
 import { formatList, toSanitizedLine } from "../../../shared/ownership/words.ts";
 import type { UnownedFieldRow, UnownedFieldsAnswer } from "../../../shared/protocol/fixes.ts";
-import { describeWhatNewClusterLacks } from "../../checks/fixes/unowned/unownedFields.ts";
-import type { UnownedFieldRemoval } from "../../unit/types/unowned.ts";
+import { describeWhatNewClusterLacks } from "../../checks/fixes/public.ts";
+import type { UnownedFieldRemoval } from "../../unit/types/public.ts";
 import { toEditedDocument, toProtocolEdits } from "./protocol.ts";
 
 export function getRemoveUnownedTitle({ isExportedLiveObject }: UnownedFieldRemoval): string {

@@ -1,9 +1,8 @@
 /** The status item by the plans of the commit. It counts what the user's changes cause, and the problems of the active file. */
 import type { StatusBarState } from "../../../shared/messages.ts";
 import { toSanitizedLine } from "../../../shared/ownership/words.ts";
-import { listFindings } from "../../unit/plan/summary.ts";
-import { getUnitName, prefixUnitName } from "../../unit/plan/verdicts.ts";
-import type { Plan } from "../../unit/types/plan.ts";
+import { getUnitName, listFindings, prefixUnitName } from "../../unit/plan/public.ts";
+import type { Plan } from "../../unit/types/public.ts";
 import type { Changes } from "../background/model.ts";
 import type { FileStanding } from "../store/model.ts";
 import { listChangePlans } from "../views/changes/filePlans.ts";

@@ -1,12 +1,10 @@
 /** What the lens of a failing object or unit offers for its conflicts. It reads only cached findings, so nothing is rendered or simulated. */
 
-import { applyConflict } from "../../checks/rules/ownership/applyConflict.ts";
-import type { FileAnalyzer } from "../../unit/analysis/analysis.ts";
-import { locateDocumentFindings } from "../../unit/analysis/locations.ts";
-import type { UnitBuild } from "../../unit/builds/builds.ts";
-import { mapFindingToSource } from "../../unit/builds/sourceLocations.ts";
-import type { LocatedObject, OpenFile } from "../../unit/openFiles/openFile.ts";
-import type { LensStep } from "../../unit/types/session.ts";
+import { applyConflict } from "../../checks/rules/public.ts";
+import { type FileAnalyzer, locateDocumentFindings } from "../../unit/analysis/public.ts";
+import { mapFindingToSource, type UnitBuild } from "../../unit/builds/public.ts";
+import type { LocatedObject, OpenFile } from "../../unit/openFiles/public.ts";
+import type { LensStep } from "../../unit/types/public.ts";
 
 /** Finding the source of a conflict may parse its object again. */
 const maxLocatedConflicts = 20;

@@ -1,17 +1,10 @@
 /** The findings shown in an open file. */
 
-import type { UnitBuild } from "../../unit/builds/builds.ts";
-import { listBuilds } from "../../unit/builds/fileUnits.ts";
-import { listDocumentsFromFile } from "../../unit/builds/sourceLocations.ts";
-import { listUnitFindings } from "../../unit/builds/unitFindings.ts";
-import type { OpenFile } from "../../unit/openFiles/openFile.ts";
-import { planRenderProblems } from "../../unit/plan/planBuild.ts";
-import { isDecidedByComparison } from "../../unit/plan/runUnit.ts";
-import type { QueryContext } from "../../unit/queries/context.ts";
-import { outlineFileUnits } from "../../unit/queries/plans.ts";
-import { listShownFindings } from "../../unit/queries/shownFindings.ts";
-import type { FileFinding, UnitFinding } from "../../unit/types/findings.ts";
-import type { Plan } from "../../unit/types/plan.ts";
+import { listBuilds, listDocumentsFromFile, listUnitFindings, type UnitBuild } from "../../unit/builds/public.ts";
+import type { OpenFile } from "../../unit/openFiles/public.ts";
+import { isDecidedByComparison, planRenderProblems } from "../../unit/plan/public.ts";
+import { listShownFindings, outlineFileUnits, type QueryContext } from "../../unit/queries/public.ts";
+import type { FileFinding, Plan, UnitFinding } from "../../unit/types/public.ts";
 
 /** A file with more objects than this waits for its whole overlay instead of being analyzed first. */
 const maxObjectsLoadedEarly = 10;

@@ -2,33 +2,34 @@
 
 import { containsOffset, shiftRange } from "../../../shared/manifest/model.ts";
 import { decodeLiveObject, type Snapshot } from "../../../shared/ownership/snapshot.ts";
-import { exportFixLink } from "../../checks/fixes/cleanExport.ts";
-import { listHoverLinkFixes } from "../../checks/fixes/fixes.ts";
-import { buildHover, buildLiveObjectHover, type Hover } from "../../checks/hovers/hover.ts";
-import type { HoverRequest } from "../../checks/hovers/hoverLines.ts";
-import { escapeMarkdown } from "../../checks/printers/markdown.ts";
-import { removesObject } from "../../checks/rules/removals/removesObject.ts";
-import { getObjectId } from "../../repository/deployers/objectId.ts";
-import type { FileAnalyzer } from "../../unit/analysis/analysis.ts";
-import { listFixesInRange } from "../../unit/analysis/fileFixes.ts";
-import type { UnitBuild } from "../../unit/builds/builds.ts";
-import { findUnitProblem, listBuilds } from "../../unit/builds/fileUnits.ts";
-import { adaptHoverToSource, buildOverriddenValueHover, findRenderedFieldAt } from "../../unit/builds/sourceHover.ts";
-import { listFindingsFromFile } from "../../unit/builds/sourceLocations.ts";
-import { usesEmbeddedManagedFields } from "../../unit/liveState/dumps.ts";
-import { isComparedWithLive } from "../../unit/openFiles/documentCache.ts";
-import type { LocatedObject, OpenFile, YamlDocument } from "../../unit/openFiles/openFile.ts";
-import { hasUnparsedRanges, mapOffsetToLastParse, mapRangeToCurrentText } from "../../unit/openFiles/unfinished.ts";
-import { explainSkippedFileRole, formatNotChecked } from "../../unit/plan/skipping.ts";
-import { listFindings } from "../../unit/plan/summary.ts";
-import { describeObjectVerdict } from "../../unit/plan/verdicts.ts";
-import { isRenderedPosition, type QueryContext } from "../../unit/queries/context.ts";
-import { listFixesInScope } from "../../unit/queries/fixes.ts";
-import { listLeaveLinks } from "../../unit/queries/leaveFields.ts";
-import { outlineFileUnits } from "../../unit/queries/plans.ts";
-import type { FileFix } from "../../unit/types/findings.ts";
-import type { DryRunReport } from "../../unit/types/plan.ts";
-import type { LocatedHover } from "../../unit/types/session.ts";
+import { exportFixLink, listHoverLinkFixes } from "../../checks/fixes/public.ts";
+import { buildHover, buildLiveObjectHover, type Hover, type HoverRequest } from "../../checks/hovers/public.ts";
+import { escapeMarkdown } from "../../checks/printers/public.ts";
+import { removesObject } from "../../checks/rules/public.ts";
+import { getObjectId } from "../../repository/deployers/public.ts";
+import { type FileAnalyzer, listFixesInRange } from "../../unit/analysis/public.ts";
+import {
+  adaptHoverToSource,
+  buildOverriddenValueHover,
+  findRenderedFieldAt,
+  findUnitProblem,
+  listBuilds,
+  listFindingsFromFile,
+  type UnitBuild,
+} from "../../unit/builds/public.ts";
+import { usesEmbeddedManagedFields } from "../../unit/liveState/public.ts";
+import {
+  hasUnparsedRanges,
+  isComparedWithLive,
+  type LocatedObject,
+  mapOffsetToLastParse,
+  mapRangeToCurrentText,
+  type OpenFile,
+  type YamlDocument,
+} from "../../unit/openFiles/public.ts";
+import { describeObjectVerdict, explainSkippedFileRole, formatNotChecked, listFindings } from "../../unit/plan/public.ts";
+import { isRenderedPosition, listFixesInScope, listLeaveLinks, outlineFileUnits, type QueryContext } from "../../unit/queries/public.ts";
+import type { DryRunReport, FileFix, LocatedHover } from "../../unit/types/public.ts";
 import type { StandingFinder } from "../store/model.ts";
 import { findCoveringPlan } from "../store/standing.ts";
 

@@ -6,19 +6,22 @@
 import { groupBy } from "../../../shared/fieldpath/collections.ts";
 import { shiftRange } from "../../../shared/manifest/model.ts";
 import { formatCount } from "../../../shared/ownership/words.ts";
-import { startsNothing } from "../../repository/deployers/deployer.ts";
-import { getToolProfile } from "../../repository/deployers/tools.ts";
-import { listObjects } from "../../unit/analysis/fileObjects.ts";
-import { isOwnUnit } from "../../unit/builds/fileUnits.ts";
-import { listDocumentsFromFile, mapLensesToSourceFile } from "../../unit/builds/sourceLocations.ts";
-import { findDocumentAt, type OpenFile } from "../../unit/openFiles/openFile.ts";
-import { isDeferred } from "../../unit/plan/fate.ts";
-import { formatActionCounts, rankByUrgency, summarize } from "../../unit/plan/summary.ts";
-import { appendVerdict, describeObjectVerdict, describeSummary, getUnitName } from "../../unit/plan/verdicts.ts";
-import type { QueryContext } from "../../unit/queries/context.ts";
-import { outlineFileUnits, type PlannedFileUnit } from "../../unit/queries/plans.ts";
-import type { Plan, PlanAction, PlannedObject } from "../../unit/types/plan.ts";
-import type { LocatedLens } from "../../unit/types/session.ts";
+import { getToolProfile, startsNothing } from "../../repository/deployers/public.ts";
+import { listObjects } from "../../unit/analysis/public.ts";
+import { isOwnUnit, listDocumentsFromFile, mapLensesToSourceFile } from "../../unit/builds/public.ts";
+import { findDocumentAt, type OpenFile } from "../../unit/openFiles/public.ts";
+import {
+  appendVerdict,
+  describeObjectVerdict,
+  describeSummary,
+  formatActionCounts,
+  getUnitName,
+  isDeferred,
+  rankByUrgency,
+  summarize,
+} from "../../unit/plan/public.ts";
+import { outlineFileUnits, type PlannedFileUnit, type QueryContext } from "../../unit/queries/public.ts";
+import type { LocatedLens, Plan, PlanAction, PlannedObject } from "../../unit/types/public.ts";
 import { listConflictSteps } from "./conflictSteps.ts";
 
 /** What one unit says about an object. `outcome` decides which verdict leads the object's lens. */

@@ -5,14 +5,12 @@ import { endOfLine, startOfLine } from "../../../shared/manifest/lineIndex.ts";
 import { fieldPathAtOffset, findFieldLocations } from "../../../shared/manifest/locate.ts";
 import { containsOffset, type Range } from "../../../shared/manifest/model.ts";
 import { jsonPointerToFieldPath } from "../../../shared/typed/atPath.ts";
-import { describeLineOwners } from "../../checks/hovers/ownerNote.ts";
-import type { FieldSource } from "../../repository/render/model.ts";
-import type { FileAnalyzer } from "../../unit/analysis/analysis.ts";
-import type { UnitBuild } from "../../unit/builds/builds.ts";
-import { listBuilds } from "../../unit/builds/fileUnits.ts";
-import type { OpenFile, YamlDocument } from "../../unit/openFiles/openFile.ts";
-import { mapOffsetToLastParse } from "../../unit/openFiles/unfinished.ts";
-import type { QueryContext } from "../../unit/queries/context.ts";
+import { describeLineOwners } from "../../checks/hovers/public.ts";
+import type { FieldSource } from "../../repository/render/public.ts";
+import type { FileAnalyzer } from "../../unit/analysis/public.ts";
+import { listBuilds, type UnitBuild } from "../../unit/builds/public.ts";
+import { mapOffsetToLastParse, type OpenFile, type YamlDocument } from "../../unit/openFiles/public.ts";
+import type { QueryContext } from "../../unit/queries/public.ts";
 import type { LocatedFieldOwners } from "../session/model.ts";
 
 export function listLineOwners({ analysis, builds }: QueryContext, file: OpenFile, range: Range): readonly LocatedFieldOwners[] {

@@ -2,13 +2,18 @@
 
 import { fileURLToPath } from "node:url";
 import { parsePathRules } from "../../../shared/manifest/pathRules.ts";
-import { findHelmReleaseOfObject } from "../../unit/liveState/releases.ts";
-import { noObjectHereMessage, type QueryContext } from "../../unit/queries/context.ts";
-import { findFixAll, listQuickFixes } from "../../unit/queries/fixes.ts";
-import { buildLiveObjectDocument, previewMigration } from "../../unit/queries/liveDocuments.ts";
-import { getUnownedFields } from "../../unit/queries/unowned.ts";
-import { createFailedDryRunReport } from "../../unit/queries/verifications.ts";
-import type { ObjectQueries } from "../../unit/types/session.ts";
+import { findHelmReleaseOfObject } from "../../unit/liveState/public.ts";
+import {
+  buildLiveObjectDocument,
+  createFailedDryRunReport,
+  findFixAll,
+  getUnownedFields,
+  listQuickFixes,
+  noObjectHereMessage,
+  previewMigration,
+  type QueryContext,
+} from "../../unit/queries/public.ts";
+import type { ObjectQueries } from "../../unit/types/public.ts";
 import type { EditorQueries } from "../session/model.ts";
 import { listDiagnostics } from "./diagnostics.ts";
 import { findHover } from "./hover.ts";

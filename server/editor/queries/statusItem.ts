@@ -3,19 +3,21 @@
 import type { StatusBarState, StatusIcon } from "../../../shared/messages.ts";
 import { composeFindingHeadline } from "../../../shared/ownership/finding.ts";
 import { findMostCommonString, formatCount, formatList, pluralize, toSanitizedLine } from "../../../shared/ownership/words.ts";
-import { describeDataLoss, findDataLoss } from "../../unit/plan/dataLoss.ts";
-import { isUnitFailure, summarize } from "../../unit/plan/summary.ts";
 import {
   appendVerdict,
   applierQuestion,
+  describeDataLoss,
   describeSummary,
   describeUnexpectedVerdict,
   explainUncheckedObject,
+  findDataLoss,
   getPlaceName,
+  isUnitFailure,
   listVerdictLines,
   needsApplierChoice,
-} from "../../unit/plan/verdicts.ts";
-import type { Plan, PlanAction, PlannedObject } from "../../unit/types/plan.ts";
+  summarize,
+} from "../../unit/plan/public.ts";
+import type { Plan, PlanAction, PlannedObject } from "../../unit/types/public.ts";
 
 export interface PlanStatus extends StatusBarState {
   /** The status text without the cluster's name, such as "2 apply conflicts". Present only if some of the result is known. */

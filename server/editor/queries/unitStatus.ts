@@ -3,15 +3,18 @@
 import path from "node:path";
 import type { StatusBarState } from "../../../shared/messages.ts";
 import { toSanitizedLine } from "../../../shared/ownership/words.ts";
-import { findUnitProblem, isOwnUnit } from "../../unit/builds/fileUnits.ts";
-import { isLiveDumpWithoutFindings } from "../../unit/liveState/dumps.ts";
-import type { OpenFile } from "../../unit/openFiles/openFile.ts";
-import { estimatedRemovalsNote } from "../../unit/plan/planFile.ts";
-import { formatNotChecked, listSkippedDocuments } from "../../unit/plan/skipping.ts";
-import { summarize } from "../../unit/plan/summary.ts";
-import { getUnitName, prefixUnitName } from "../../unit/plan/verdicts.ts";
-import type { QueryContext } from "../../unit/queries/context.ts";
-import { outlineFileUnits, type PlannedFileUnit } from "../../unit/queries/plans.ts";
+import { findUnitProblem, isOwnUnit } from "../../unit/builds/public.ts";
+import { isLiveDumpWithoutFindings } from "../../unit/liveState/public.ts";
+import type { OpenFile } from "../../unit/openFiles/public.ts";
+import {
+  estimatedRemovalsNote,
+  formatNotChecked,
+  getUnitName,
+  listSkippedDocuments,
+  prefixUnitName,
+  summarize,
+} from "../../unit/plan/public.ts";
+import { outlineFileUnits, type PlannedFileUnit, type QueryContext } from "../../unit/queries/public.ts";
 import { describePlanStatus, iconsByUrgency, type PlanStatus, rankIcon } from "./statusItem.ts";
 
 interface UnitStatus extends PlanStatus, PlannedFileUnit {

@@ -1,9 +1,13 @@
 /** Provides remote source resolvers and tool paths for an editor session, in which settings and workspace trust can change at any time. */
 
 import type { Settings } from "../../../shared/settings.ts";
-import { toolPathEnvVariables } from "../../io/files/programs/findTool.ts";
-import type { RemoteSourceResolver, SourceLookupResult } from "../../io/remoteSources/model.ts";
-import { createSourceResolver, type FetchingSourceResolver } from "../../io/remoteSources/resolver.ts";
+import { toolPathEnvVariables } from "../../io/files/public.ts";
+import {
+  createSourceResolver,
+  type FetchingSourceResolver,
+  type RemoteSourceResolver,
+  type SourceLookupResult,
+} from "../../io/remoteSources/public.ts";
 import type { Session } from "./model.ts";
 
 export interface EditorRemoteSourcesOptions {

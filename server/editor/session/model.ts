@@ -10,10 +10,18 @@ import type {
 } from "../../../shared/messages.ts";
 import type { FieldOwners } from "../../../shared/protocol/owners.ts";
 import type { DiscoveredRelease, ObjectKey } from "../../io/cluster/ports.ts";
-import type { FileFinding, FileFix } from "../../unit/types/findings.ts";
-import type { DryRunReport } from "../../unit/types/plan.ts";
-import type { DryRunProposal, LocatedHover, LocatedLens, ObjectQueries, SessionHost } from "../../unit/types/session.ts";
-import type { RemoveUnownedFieldsOptions, UnownedFieldRemoval } from "../../unit/types/unowned.ts";
+import type {
+  DryRunProposal,
+  DryRunReport,
+  FileFinding,
+  FileFix,
+  LocatedHover,
+  LocatedLens,
+  ObjectQueries,
+  RemoveUnownedFieldsOptions,
+  SessionHost,
+  UnownedFieldRemoval,
+} from "../../unit/types/public.ts";
 import type { ChangesQueries } from "../background/model.ts";
 import type { StandingFinder } from "../store/model.ts";
 import type { PlanStore } from "../store/planStore.ts";

@@ -1,11 +1,10 @@
 /** Wires the disk, the catalog, the analysis and the editor's queries together. */
 
-import { openOwnershipService } from "../../commit/planner/factory.ts";
-import { openWorkspace, type WorkspaceOptions } from "../../commit/planner/workspaces.ts";
-import type { RemoteSourceResolver } from "../../io/remoteSources/model.ts";
-import { createSharedKustomizeOutputs } from "../../repository/render/kustomize/sharedOutputs.ts";
+import { openOwnershipService, openWorkspace, type WorkspaceOptions } from "../../commit/planner/public.ts";
+import type { RemoteSourceResolver } from "../../io/remoteSources/public.ts";
+import { createSharedKustomizeOutputs } from "../../repository/render/public.ts";
 import { createUnitSession } from "../../unit/session/session.ts";
-import type { SessionOptions } from "../../unit/types/session.ts";
+import type { SessionOptions } from "../../unit/types/public.ts";
 import { withChanges } from "../background/changeSession.ts";
 import { createLiveReads } from "../background/liveReads.ts";
 import { createEditorQueries } from "../queries/queries.ts";

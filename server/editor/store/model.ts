@@ -1,5 +1,5 @@
 /** The types of the store from which every surface of the editor reads its plans. */
-import type { Plan } from "../../unit/types/plan.ts";
+import type { Plan } from "../../unit/types/public.ts";
 import type { Changes } from "../background/model.ts";
 
 /** The plans that know the whole commit, at one moment. Immutable: whatever changes them makes a snapshot with a higher version. */

@@ -2,10 +2,9 @@
 
 import { getOrCompute } from "../../../shared/fieldpath/collections.ts";
 import type { PreviewTarget } from "../../../shared/protocol/preview.ts";
-import { readTextFile } from "../../io/files/regularFile.ts";
-import { getViewObjectId } from "../../unit/plan/viewIds.ts";
-import type { Plan, PlanOptions } from "../../unit/types/plan.ts";
-import type { ObjectQueries, SessionHost } from "../../unit/types/session.ts";
+import { readTextFile } from "../../io/files/public.ts";
+import { getViewObjectId } from "../../unit/plan/public.ts";
+import type { ObjectQueries, Plan, PlanOptions, SessionHost } from "../../unit/types/public.ts";
 import type { Changes, ChangesQueries } from "../background/model.ts";
 import { selectFilePlans } from "../views/changes/filePlans.ts";
 import type { FileStanding, PlanSnapshot, PlanWithOrigin, UnitWithPlans } from "./model.ts";

@@ -8,11 +8,9 @@
  */
 
 import { getOrCompute, groupByEachKey, memoize } from "../../../shared/fieldpath/collections.ts";
-import { getObjectId } from "../../repository/deployers/objectId.ts";
-import { losesData } from "../../unit/plan/dataLoss.ts";
-import { isForOtherCluster } from "../../unit/plan/otherCluster.ts";
-import { listFindings, summarize } from "../../unit/plan/summary.ts";
-import type { Plan, PlannedObject } from "../../unit/types/plan.ts";
+import { getObjectId } from "../../repository/deployers/public.ts";
+import { isForOtherCluster, listFindings, losesData, summarize } from "../../unit/plan/public.ts";
+import type { Plan, PlannedObject } from "../../unit/types/public.ts";
 import type { Changes } from "../background/model.ts";
 import { isHarm, listChangePlans, selectFilePlans } from "../views/changes/filePlans.ts";
 import type { FileStanding, PlanSnapshot } from "./model.ts";

@@ -1,7 +1,7 @@
 /** Lists the units of Check Workspace and of the open files, each object once, with the plan that stands for it. */
 
-import { getViewObjectId } from "../../unit/plan/viewIds.ts";
-import type { Plan } from "../../unit/types/plan.ts";
+import { getViewObjectId } from "../../unit/plan/public.ts";
+import type { Plan } from "../../unit/types/public.ts";
 import type { PlanSnapshot, PlanWithOrigin, UnitWithPlans } from "./model.ts";
 import { chooseUnitPlan, findCommitPlan, findCoveringPlan } from "./standing.ts";
 

@@ -1,10 +1,10 @@
 /** Runs Check Workspace, and runs it again when its files change. */
 
-import { createPredictionCache } from "../../commit/planner/predictionCache.ts";
-import { getErrorCode } from "../../io/files/regularFile.ts";
-import { createFilesUnit } from "../../repository/deployers/applyUnit.ts";
-import { assemblePlan } from "../../unit/plan/fragment.ts";
-import type { InputFileText, OwnershipService, Plan, PlanOptions, PredictionCache } from "../../unit/types/plan.ts";
+import { createPredictionCache } from "../../commit/planner/public.ts";
+import { getErrorCode } from "../../io/files/public.ts";
+import { createFilesUnit } from "../../repository/deployers/public.ts";
+import { assemblePlan } from "../../unit/plan/public.ts";
+import type { InputFileText, OwnershipService, Plan, PlanOptions, PredictionCache } from "../../unit/types/public.ts";
 import { analyzeInSlices } from "../background/yielding.ts";
 import type { CheckResult } from "./model.ts";
 import { listPlansOfFile } from "./standing.ts";

@@ -18,10 +18,9 @@ import {
 } from "../../../shared/ownership/words.ts";
 import type { PreviewTarget } from "../../../shared/protocol/preview.ts";
 import type { OwnershipTreeNode } from "../../../shared/protocol/units.ts";
-import { listFieldOwners, type OwnedField } from "../../checks/printers/fieldOwners.ts";
-import { isTooLargeToPrint, replaceMaskedSecretValues } from "../../checks/printers/liveObject.ts";
-import { makeIdsUnique, toFileLocation } from "../../unit/plan/viewIds.ts";
-import type { Plan, PlannedObject } from "../../unit/types/plan.ts";
+import { isTooLargeToPrint, listFieldOwners, type OwnedField, replaceMaskedSecretValues } from "../../checks/printers/public.ts";
+import { makeIdsUnique, toFileLocation } from "../../unit/plan/public.ts";
+import type { Plan, PlannedObject } from "../../unit/types/public.ts";
 import { createNote } from "./unitTree.ts";
 
 const maxFieldsPerManager = 500;

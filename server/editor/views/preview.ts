@@ -6,14 +6,21 @@ import { getManagerDisplayName } from "../../../shared/ownership/managers.ts";
 import { formatCount, formatList, toSanitizedLine } from "../../../shared/ownership/words.ts";
 import type { ApplyPreview, ObjectDiff, PreviewApplyParams, PreviewProblem } from "../../../shared/protocol/preview.ts";
 import { deducedType } from "../../../shared/schema/deduced.ts";
-import { composeDiff } from "../../checks/printers/diffDocuments.ts";
-import type { ObjectBeforeAndAfter } from "../../checks/printers/stateDiff.ts";
-import { applyConflict } from "../../checks/rules/ownership/applyConflict.ts";
-import { countActions, formatActionCounts, isUnitFailure } from "../../unit/plan/summary.ts";
-import { describeObjectVerdict, getPlaceName, getUnitName } from "../../unit/plan/verdicts.ts";
-import { getViewFindingId, getViewObjectId, makeIdsUnique, toFileLocation } from "../../unit/plan/viewIds.ts";
-import type { ObjectFinding, PlanFinding, PlanFix } from "../../unit/types/findings.ts";
-import type { Plan, PlannedObject } from "../../unit/types/plan.ts";
+import { composeDiff, type ObjectBeforeAndAfter } from "../../checks/printers/public.ts";
+import { applyConflict } from "../../checks/rules/public.ts";
+import {
+  countActions,
+  describeObjectVerdict,
+  formatActionCounts,
+  getPlaceName,
+  getUnitName,
+  getViewFindingId,
+  getViewObjectId,
+  isUnitFailure,
+  makeIdsUnique,
+  toFileLocation,
+} from "../../unit/plan/public.ts";
+import type { ObjectFinding, Plan, PlanFinding, PlanFix, PlannedObject } from "../../unit/types/public.ts";
 import { isComparedWithBase } from "./unitTree.ts";
 
 /** The number of diffs is limited, because each opens two documents. Further objects can be previewed one by one from the tree view. */

@@ -2,9 +2,18 @@
 import { memoize } from "../../../shared/fieldpath/collections.ts";
 import { formatCount, formatObjectKey, toSanitizedLine } from "../../../shared/ownership/words.ts";
 import type { OwnershipTreeNode } from "../../../shared/protocol/units.ts";
-import { actionLabels, formatActionCounts, isUnitFailure, rankByUrgency, summarize } from "../../unit/plan/summary.ts";
-import { getViewObjectId, makeIdsUnique, toFileLocation, toUri } from "../../unit/plan/viewIds.ts";
-import type { Gap, Plan, PlannedObject } from "../../unit/types/plan.ts";
+import {
+  actionLabels,
+  formatActionCounts,
+  getViewObjectId,
+  isUnitFailure,
+  makeIdsUnique,
+  rankByUrgency,
+  summarize,
+  toFileLocation,
+  toUri,
+} from "../../unit/plan/public.ts";
+import type { Gap, Plan, PlannedObject } from "../../unit/types/public.ts";
 import type { UnitWithPlans } from "../store/model.ts";
 
 export function buildUnitTree(results: readonly UnitWithPlans[]): readonly OwnershipTreeNode[] {

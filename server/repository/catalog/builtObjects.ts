@@ -2,7 +2,7 @@
 import { createNameDeduplicator, getOrCompute, memoize } from "../../../shared/fieldpath/collections.ts";
 import { stringAt } from "../../../shared/fieldpath/value.ts";
 import type { Range } from "../../../shared/manifest/model.ts";
-import { findIndexedObjects, formatKindNamespaceName, type IndexedObject } from "../../io/files/index/indexedFile.ts";
+import { findIndexedObjects, formatKindNamespaceName, type IndexedObject } from "../../io/files/public.ts";
 import { unitDiscoveries } from "../deployers/registry.ts";
 import { toLocatedValue } from "../render/kustomize/sources.ts";
 import type { LocatedValue } from "../render/locatedValues.ts";

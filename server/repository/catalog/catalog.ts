@@ -1,9 +1,8 @@
 /** Finds the apply units of a workspace and renders them. */
 
 import { groupBy, memoize } from "../../../shared/fieldpath/collections.ts";
-import type { WorkspaceFiles } from "../../io/files/files.ts";
-import { findIndexedObjects } from "../../io/files/index/indexedFile.ts";
-import type { RemoteSourceResolver } from "../../io/remoteSources/model.ts";
+import { findIndexedObjects, type WorkspaceFiles } from "../../io/files/public.ts";
+import type { RemoteSourceResolver } from "../../io/remoteSources/public.ts";
 import type { ApplyUnit } from "../deployers/applyUnit.ts";
 import { unitDiscoveries } from "../deployers/registry.ts";
 import type { RenderContext } from "../render/renderer.ts";

@@ -1,8 +1,6 @@
 /** Keeps a render failure certain only if it does not come from this checkout. */
 import path from "node:path";
-import { isWithin, toSlashes } from "../../io/files/findFiles.ts";
-import { listMissingSubmodules, mayBeMissingOnlyHere } from "../../io/files/git/partialCheckout.ts";
-import { readTextWithin } from "../../io/files/git/repository.ts";
+import { isWithin, listMissingSubmodules, mayBeMissingOnlyHere, readTextWithin, toSlashes } from "../../io/files/public.ts";
 import type { Rendering, RenderProblem } from "../render/model.ts";
 import { withoutCertainty } from "../render/refusals.ts";
 

@@ -4,8 +4,7 @@ import { getOrCompute, groupBy, groupByEachKey, memoize } from "../../../shared/
 import { equalValues } from "../../../shared/fieldpath/compare.ts";
 import { listAt, stringAt } from "../../../shared/fieldpath/value.ts";
 import { formatList } from "../../../shared/ownership/words.ts";
-import type { WorkspaceFiles } from "../../io/files/files.ts";
-import { formatKindAndName } from "../../io/files/index/indexedFile.ts";
+import { formatKindAndName, type WorkspaceFiles } from "../../io/files/public.ts";
 import { type ApplyUnit, getRepositoryRelativeName } from "../deployers/applyUnit.ts";
 import { createConfiguredUnit } from "../deployers/helm/discovery.ts";
 import { findDeployer } from "../deployers/registry.ts";

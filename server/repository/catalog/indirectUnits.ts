@@ -8,12 +8,15 @@ import path from "node:path";
 import { groupBy } from "../../../shared/fieldpath/collections.ts";
 import { printJson } from "../../../shared/fieldpath/json.ts";
 import { listAt, stringAt, type Value } from "../../../shared/fieldpath/value.ts";
-import { mapConcurrently } from "../../io/async/mapConcurrently.ts";
-import type { WorkspaceFiles } from "../../io/files/files.ts";
-import { isWithin } from "../../io/files/findFiles.ts";
-import type { ApplyDeclaration } from "../../io/files/index/declarations.ts";
-import { formatKindAndName, formatKindNamespaceName } from "../../io/files/index/indexedFile.ts";
-import { listDeclaredPaths } from "../../io/files/index/repositoryIndex.ts";
+import { mapConcurrently } from "../../io/async/public.ts";
+import {
+  type ApplyDeclaration,
+  formatKindAndName,
+  formatKindNamespaceName,
+  isWithin,
+  listDeclaredPaths,
+  type WorkspaceFiles,
+} from "../../io/files/public.ts";
 import type { ApplyUnit } from "../deployers/applyUnit.ts";
 import { isOwnedBy } from "../deployers/deployer.ts";
 import { unitDiscoveries, unitGenerations } from "../deployers/registry.ts";

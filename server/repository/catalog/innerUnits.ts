@@ -2,9 +2,7 @@
 import path from "node:path";
 import { stringAt, type Value } from "../../../shared/fieldpath/value.ts";
 import type { LiveLookupResult } from "../../../shared/ownership/snapshot.ts";
-import type { WorkspaceFiles } from "../../io/files/files.ts";
-import { isWithin } from "../../io/files/findFiles.ts";
-import type { InnerOverlay } from "../../io/files/index/innerOverlays.ts";
+import { type InnerOverlay, isWithin, type WorkspaceFiles } from "../../io/files/public.ts";
 import type { ApplyUnit } from "../deployers/applyUnit.ts";
 import { getToolProfile } from "../deployers/tools.ts";
 import type { Rendering } from "../render/model.ts";

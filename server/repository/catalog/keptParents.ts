@@ -3,7 +3,7 @@
  * below it needs that build. A rendering is checked against the open texts each time it is used, so no edit has to be announced.
  */
 import { hasSameElements } from "../../io/caching/graph.ts";
-import type { WorkspaceFiles } from "../../io/files/files.ts";
+import type { WorkspaceFiles } from "../../io/files/public.ts";
 import type { ApplyUnit } from "../deployers/applyUnit.ts";
 import { unitDiscoveries } from "../deployers/registry.ts";
 import { getToolProfile } from "../deployers/tools.ts";

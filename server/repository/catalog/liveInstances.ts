@@ -3,7 +3,7 @@
  * for the live Applications with those sources, which supply what it lacks.
  */
 import { isMap, listAt, stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
-import type { ApplyDeclaration } from "../../io/files/index/declarations.ts";
+import type { ApplyDeclaration } from "../../io/files/public.ts";
 import { isOwnedBy } from "../deployers/deployer.ts";
 import { findDestination } from "../deployers/registry.ts";
 

@@ -1,7 +1,7 @@
 /** The catalog finds the apply units of a workspace and renders them. It hides the deployers and renderers from the layers above. */
 import type { Value } from "../../../shared/fieldpath/value.ts";
 import type { ListableCustomResource } from "../../io/cluster/ports.ts";
-import type { WorkspaceFiles } from "../../io/files/files.ts";
+import type { WorkspaceFiles } from "../../io/files/public.ts";
 import type { ApplyUnit } from "../deployers/applyUnit.ts";
 import type { RenderContext } from "../render/renderer.ts";
 import type { KeptParents } from "./keptParents.ts";

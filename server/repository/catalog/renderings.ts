@@ -2,8 +2,7 @@
 import type { Value } from "../../../shared/fieldpath/value.ts";
 import type { HelmRelease } from "../../../shared/manifest/helmMetadata.ts";
 import type { HelmCapabilities } from "../../io/cluster/ports.ts";
-import type { FileRole } from "../../io/files/files.ts";
-import type { DeployerObject } from "../../io/files/index/gitOps.ts";
+import type { DeployerObject, FileRole } from "../../io/files/public.ts";
 import type { ApplyUnit } from "../deployers/applyUnit.ts";
 import type { UnitFindingDraft } from "../deployers/unitRuleFinding.ts";
 import type { LookupRequest } from "../render/helm/lookups.ts";

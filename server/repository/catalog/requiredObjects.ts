@@ -2,10 +2,7 @@
 import path from "node:path";
 import { stringAt, valueAt } from "../../../shared/fieldpath/value.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";
-import { formatKindAndName } from "../../io/files/index/indexedFile.ts";
-import { kustomizationNames } from "../../io/files/index/kustomization.ts";
-import { generatedSourceKind } from "../../io/files/index/providedNames.ts";
-import type { RepositoryIndex } from "../../io/files/index/repositoryIndex.ts";
+import { formatKindAndName, generatedSourceKind, kustomizationNames, type RepositoryIndex } from "../../io/files/public.ts";
 import type { ApplyUnit } from "../deployers/applyUnit.ts";
 import { fieldAt, itemsAt } from "../deployers/locatedFields.ts";
 import { disablesSubstitution, findDeployer } from "../deployers/registry.ts";

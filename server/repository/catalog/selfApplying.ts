@@ -4,7 +4,7 @@
  */
 
 import path from "node:path";
-import type { ApplyDeclaration } from "../../io/files/index/declarations.ts";
+import type { ApplyDeclaration } from "../../io/files/public.ts";
 import type { ApplyUnit, ReleaseRequest } from "../deployers/applyUnit.ts";
 import type { Rendering, RenderProblem } from "../render/model.ts";
 import type { UnitCatalog } from "./model.ts";

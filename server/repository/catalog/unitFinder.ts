@@ -2,10 +2,7 @@
 
 import path from "node:path";
 import { getOrCompute, memoize } from "../../../shared/fieldpath/collections.ts";
-import type { WorkspaceFiles } from "../../io/files/files.ts";
-import { isWithin } from "../../io/files/findFiles.ts";
-import { type AppliedFolder, findChartDeclarations } from "../../io/files/index/appliedFolders.ts";
-import type { ApplyDeclaration } from "../../io/files/index/declarations.ts";
+import { type AppliedFolder, type ApplyDeclaration, findChartDeclarations, isWithin, type WorkspaceFiles } from "../../io/files/public.ts";
 import type { ApplyUnit } from "../deployers/applyUnit.ts";
 import { createConfiguredUnit, findChartWithoutRelease } from "../deployers/helm/discovery.ts";
 import { getToolProfile } from "../deployers/tools.ts";

@@ -8,14 +8,15 @@ import { getOrCompute, groupBy, memoize } from "../../../shared/fieldpath/collec
 import { equalValues } from "../../../shared/fieldpath/compare.ts";
 import { printJson } from "../../../shared/fieldpath/json.ts";
 import { isMap, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
-import type { WorkspaceFiles } from "../../io/files/files.ts";
-import { isWithin } from "../../io/files/findFiles.ts";
-import type { ApplyDeclaration } from "../../io/files/index/declarations.ts";
-import type { CommitView } from "../../io/files/index/gitOps.ts";
-import { formatKindAndName } from "../../io/files/index/indexedFile.ts";
-import { findConfinedRoot } from "../../io/files/readPolicy.ts";
-import { createLocalRevisions } from "../../io/remoteSources/localRevisions.ts";
-import { recordStaleSources } from "../../io/remoteSources/staleSources.ts";
+import {
+  type ApplyDeclaration,
+  type CommitView,
+  findConfinedRoot,
+  formatKindAndName,
+  isWithin,
+  type WorkspaceFiles,
+} from "../../io/files/public.ts";
+import { createLocalRevisions, recordStaleSources } from "../../io/remoteSources/public.ts";
 import { type ApplyUnit, getRepositoryRelativeName, type ReleaseRequest } from "../deployers/applyUnit.ts";
 import type { RenderingWithRelease, UnitWorkspace } from "../deployers/discovery.ts";
 import { findChartFile } from "../deployers/helm/discovery.ts";

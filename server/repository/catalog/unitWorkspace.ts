@@ -3,12 +3,19 @@
 import path from "node:path";
 import { equalValues } from "../../../shared/fieldpath/compare.ts";
 import { stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
-import type { WorkspaceFiles } from "../../io/files/files.ts";
-import { countLevelsToCommonFolder, isWithin } from "../../io/files/findFiles.ts";
-import { pathExists } from "../../io/files/git/repository.ts";
-import { findReadRefusal, type GitSource, isLackedByDeployer, type ReadScope } from "../../io/files/readPolicy.ts";
-import { getErrorCode, readTextFile } from "../../io/files/regularFile.ts";
-import type { LocalRevisions } from "../../io/remoteSources/localRevisions.ts";
+import {
+  countLevelsToCommonFolder,
+  findReadRefusal,
+  type GitSource,
+  getErrorCode,
+  isLackedByDeployer,
+  isWithin,
+  pathExists,
+  type ReadScope,
+  readTextFile,
+  type WorkspaceFiles,
+} from "../../io/files/public.ts";
+import type { LocalRevisions } from "../../io/remoteSources/public.ts";
 import type { ApplyUnit } from "../deployers/applyUnit.ts";
 import { markUnresolvedValues } from "../deployers/chartValues.ts";
 import type { UnitWorkspace } from "../deployers/discovery.ts";

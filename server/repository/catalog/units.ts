@@ -1,10 +1,7 @@
 /** Constructors of apply units. Unit IDs are created only here, so that a unit has the same ID however it was found. */
 
 import path from "node:path";
-import type { ApplyDeclaration } from "../../io/files/index/declarations.ts";
-import type { UnindexedPath } from "../../io/files/index/unindexedPaths.ts";
-import type { ReadRefusal } from "../../io/files/readPolicy.ts";
-import { limitExceededCode } from "../../io/files/regularFile.ts";
+import { type ApplyDeclaration, limitExceededCode, type ReadRefusal, type UnindexedPath } from "../../io/files/public.ts";
 import {
   type ApplyUnit,
   getRepositoryRelativeName,

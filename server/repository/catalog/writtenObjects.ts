@@ -3,8 +3,7 @@
 import { equalValues } from "../../../shared/fieldpath/compare.ts";
 import { printJson } from "../../../shared/fieldpath/json.ts";
 import { LRUCache } from "../../io/caching/lruCache.ts";
-import type { ApplyDeclaration } from "../../io/files/index/declarations.ts";
-import { findIndexedObjects, type IndexedObject } from "../../io/files/index/indexedFile.ts";
+import { type ApplyDeclaration, findIndexedObjects, type IndexedObject } from "../../io/files/public.ts";
 import { parseLocatedObjects } from "../deployers/locatedFields.ts";
 import { unitDiscoveries } from "../deployers/registry.ts";
 import { type LocatedValue, locateWholeFile, parseLocatedDocuments } from "../render/locatedValues.ts";

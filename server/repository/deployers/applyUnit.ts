@@ -5,9 +5,7 @@
 
 import type { GapCause } from "../../../shared/manifest/gapCause.ts";
 import type { Range } from "../../../shared/manifest/model.ts";
-import { getDisplayName, toSlashes } from "../../io/files/findFiles.ts";
-import type { ApplyDeclaration } from "../../io/files/index/declarations.ts";
-import type { GitOpsObject } from "../../io/files/index/gitOps.ts";
+import { type ApplyDeclaration, type GitOpsObject, getDisplayName, toSlashes } from "../../io/files/public.ts";
 import type { Release } from "../render/helm/release.ts";
 
 export interface ApplyUnit {

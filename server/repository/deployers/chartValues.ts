@@ -1,6 +1,6 @@
 /** Converts the Helm values in a deployer's object, such as a HelmRelease or Application, into values and flags for rendering. */
 import { isMap, type Value } from "../../../shared/fieldpath/value.ts";
-import type { RemoteSource } from "../../io/remoteSources/model.ts";
+import type { RemoteSource } from "../../io/remoteSources/public.ts";
 import type { Release, RemoteChart, ValuesSource } from "../render/helm/release.ts";
 import { assembleLocatedMap, type LocatedValue, locateGeneratedText, locateValue, sliceLocatedText } from "../render/locatedValues.ts";
 import type { Rendering } from "../render/model.ts";

@@ -8,7 +8,7 @@ import { listAt, stringAt, type Value, valueAt } from "../../../shared/fieldpath
 import { getUpToDateLiveObject, type LiveLookupResult } from "../../../shared/ownership/snapshot.ts";
 import { isSameJson } from "../../io/caching/graph.ts";
 import type { ClusterTarget, ObjectKey } from "../../io/cluster/ports.ts";
-import type { DeployerObject } from "../../io/files/index/gitOps.ts";
+import type { DeployerObject } from "../../io/files/public.ts";
 import type { ApplyUnit } from "./applyUnit.ts";
 import { type DeployerConfig, isSameTrackingOwner, type TrackingOwner } from "./deployer.ts";
 import { findDeployer, getSettingsObjectKeys } from "./registry.ts";

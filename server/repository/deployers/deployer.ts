@@ -5,7 +5,7 @@ import type { KeyPath } from "../../../shared/manifest/setValue.ts";
 import type { ApplyPolicy, PrunePolicy, ReleaseUninstall } from "../../../shared/ownership/applyPolicy.ts";
 import type { ApplyMethod, LiveObject } from "../../../shared/ownership/snapshot.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";
-import type { CommitView, DeployerObject, GitOpsObject } from "../../io/files/index/gitOps.ts";
+import type { CommitView, DeployerObject, GitOpsObject } from "../../io/files/public.ts";
 import type { UpgradeFlags } from "../render/helm/release.ts";
 import type { ChartIdentity } from "../render/model.ts";
 import type { NotCheckedReason } from "./applyUnit.ts";

@@ -1,9 +1,8 @@
 /** The interfaces through which a deployer finds its apply units and passes them to the renderers. */
 
 import type { Value } from "../../../shared/fieldpath/value.ts";
-import type { ApplyDeclaration, ApplyDeclarationReader, Repository } from "../../io/files/index/declarations.ts";
-import type { GitSource } from "../../io/files/readPolicy.ts";
-import type { RemoteSource } from "../../io/remoteSources/model.ts";
+import type { ApplyDeclaration, ApplyDeclarationReader, GitSource, Repository } from "../../io/files/public.ts";
+import type { RemoteSource } from "../../io/remoteSources/public.ts";
 import type { Release } from "../render/helm/release.ts";
 import type { DeployerBuildOptions } from "../render/kustomize/layerModel.ts";
 import type { LocatedValue } from "../render/locatedValues.ts";

@@ -1,7 +1,7 @@
 /** The major version of Helm that a controller renders with, as far as its live objects show it. */
 import { listAt, stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
 import type { DeployersHelm, ObjectKey } from "../../io/cluster/ports.ts";
-import type { DeployerObject } from "../../io/files/index/gitOps.ts";
+import type { DeployerObject } from "../../io/files/public.ts";
 import { isVersionAtLeast } from "./argo/version.ts";
 import { getControllerKey } from "./deployedBy.ts";
 import { getSettingsObjectKeys } from "./registry.ts";

@@ -3,7 +3,7 @@ import { listAt, stringAt, type Value } from "../../../shared/fieldpath/value.ts
 import { nameContainsPlaceholder } from "../../../shared/manifest/placeholders.ts";
 import { formatList } from "../../../shared/ownership/words.ts";
 import { findBundledKind } from "../../../shared/schema/bundled.ts";
-import { unmatchedIgnoreRule } from "../../checks/rules/deployment/unmatchedIgnoreRule.ts";
+import { unmatchedIgnoreRule } from "../../checks/rules/public.ts";
 import { type LocatedValue, locateValue } from "../render/locatedValues.ts";
 import type { Rendering } from "../render/model.ts";
 import type { ApplyUnit } from "./applyUnit.ts";

@@ -1,7 +1,7 @@
 /** The edits that deployers make to a kustomization before they build it. Each returns the fields to replace. */
 import path from "node:path";
 import { valueAt } from "../../../shared/fieldpath/value.ts";
-import { isWithin } from "../../io/files/findFiles.ts";
+import { isWithin } from "../../io/files/public.ts";
 import type { KustomizationFields } from "../render/kustomize/layerModel.ts";
 import { assembleLocatedList, assembleLocatedMap, getFields, type LocatedValue } from "../render/locatedValues.ts";
 import type { SourceFolder, UnitWorkspace } from "./discovery.ts";

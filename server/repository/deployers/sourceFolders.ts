@@ -2,13 +2,18 @@
 
 import path from "node:path";
 import { getOrCompute } from "../../../shared/fieldpath/collections.ts";
-import { isWithin, toSlashes } from "../../io/files/findFiles.ts";
-import { hasSameRepositoryName, isSameRepository } from "../../io/files/git/gitUrls.ts";
-import { listMissingSubmodules } from "../../io/files/git/partialCheckout.ts";
-import { joinWithin, pathExists } from "../../io/files/git/repository.ts";
-import { kustomizationNames } from "../../io/files/index/kustomization.ts";
-import type { GitSource } from "../../io/files/readPolicy.ts";
-import { listFolder } from "../../io/files/regularFile.ts";
+import {
+  type GitSource,
+  hasSameRepositoryName,
+  isSameRepository,
+  isWithin,
+  joinWithin,
+  kustomizationNames,
+  listFolder,
+  listMissingSubmodules,
+  pathExists,
+  toSlashes,
+} from "../../io/files/public.ts";
 import { relocateSourcesToEntry } from "../render/kustomize/remoteEntries.ts";
 import type { LocatedValue } from "../render/locatedValues.ts";
 import type { Rendering } from "../render/model.ts";

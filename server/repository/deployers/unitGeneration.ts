@@ -2,7 +2,7 @@
 
 import type { Value } from "../../../shared/fieldpath/value.ts";
 import type { PrunePolicy } from "../../../shared/ownership/applyPolicy.ts";
-import type { Repository } from "../../io/files/index/declarations.ts";
+import type { Repository } from "../../io/files/public.ts";
 import type { ApplyUnit } from "./applyUnit.ts";
 
 export interface UnitGeneration {

@@ -2,7 +2,7 @@
 
 import type { Value } from "../../../shared/fieldpath/value.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";
-import type { DeployerObject } from "../../io/files/index/gitOps.ts";
+import type { DeployerObject } from "../../io/files/public.ts";
 
 type Controller = Pick<DeployerObject, "name" | "namespace" | "value">;
 

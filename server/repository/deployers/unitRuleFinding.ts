@@ -1,6 +1,6 @@
 /** What a deployer or a check of a whole unit reports, before the user's severities and suppressions make a `Finding` of it. */
 import type { FindingStatement, Severity } from "../../../shared/ownership/finding.ts";
-import type { UnitRule } from "../../checks/rules/rule.ts";
+import type { UnitRule } from "../../checks/rules/public.ts";
 import type { SourceLocation } from "./applyUnit.ts";
 
 /** The `RuleFinding` of a `UnitRule`. Without a location, it is reported where the unit is declared. */

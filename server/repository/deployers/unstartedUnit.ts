@@ -1,4 +1,4 @@
-import { deferredApply } from "../../checks/rules/deployment/deferredApply.ts";
+import { deferredApply } from "../../checks/rules/public.ts";
 import type { UnitDecision, UnitRun } from "./deployer.ts";
 
 /** The run of a unit that does not start, so that every change waits. Its finding is a warning if somebody must act. */

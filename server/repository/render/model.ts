@@ -10,7 +10,7 @@ import type { Range } from "../../../shared/manifest/model.ts";
 import type { DeployerRejection, UnknownTemplateInput, UnsetVariables } from "../../../shared/ownership/renderFacts.ts";
 import type { SchemaType } from "../../../shared/schema/model.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";
-import type { StaleSource } from "../../io/remoteSources/model.ts";
+import type { StaleSource } from "../../io/remoteSources/public.ts";
 
 export interface Rendering {
   readonly objects: readonly RenderedObject[];

@@ -1,5 +1,5 @@
 /** Creates refusals, which say why something is not rendered and point at the value that causes it. */
-import type { ReadRefusal } from "../../io/files/readPolicy.ts";
+import type { ReadRefusal } from "../../io/files/public.ts";
 import { type LocatedValue, locateKey, locateValueOnly } from "./locatedValues.ts";
 import { type CertainFailure, type FileRange, RenderError, type Rendering, type RenderProblem } from "./model.ts";
 

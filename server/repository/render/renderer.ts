@@ -2,8 +2,8 @@
 
 import type { HelmRelease } from "../../../shared/manifest/helmMetadata.ts";
 import type { HelmCapabilities, StoredRelease } from "../../io/cluster/ports.ts";
-import type { GitSource } from "../../io/files/readPolicy.ts";
-import type { RemoteSourceResolver } from "../../io/remoteSources/model.ts";
+import type { GitSource } from "../../io/files/public.ts";
+import type { RemoteSourceResolver } from "../../io/remoteSources/public.ts";
 import type { SharedHelmRuns } from "./helm/sharedRuns.ts";
 import type { SharedKustomizeOutputs } from "./kustomize/sharedOutputs.ts";
 import type { Rendering } from "./model.ts";

@@ -2,17 +2,19 @@
 import { readdir } from "node:fs/promises";
 import os from "node:os";
 import path from "node:path";
-import { createSemaphore } from "../../io/async/semaphore.ts";
-import type { Tool, ToolSearchOptions } from "../../io/files/programs/findTool.ts";
+import { createSemaphore } from "../../io/async/public.ts";
 import {
   createFailedStartResult,
+  getErrorCode,
   hasSucceeded,
   type ProgramOptions,
   type ProgramResult,
   runProgram,
-} from "../../io/files/programs/runProgram.ts";
-import { getErrorCode } from "../../io/files/regularFile.ts";
-import { withTemporaryFolder, writeFiles } from "../../io/files/temporaryFolder.ts";
+  type Tool,
+  type ToolSearchOptions,
+  withTemporaryFolder,
+  writeFiles,
+} from "../../io/files/public.ts";
 import { createIsolatedEnvironment, createWrapperEnvironment } from "./isolatedEnvironment.ts";
 
 export interface IsolationOptions extends Pick<ToolSearchOptions, "roots" | "env">, Pick<ProgramOptions, "signal"> {

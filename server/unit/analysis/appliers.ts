@@ -10,10 +10,16 @@ import { createFolderApplierTally, type MajorityApplier } from "../../../shared/
 import { inferApplier, inferApplierForFirstApply } from "../../../shared/ownership/appliers/inferApplier.ts";
 import { type Applier, getUpToDateLiveObject, isSimulated, type LiveLookupResult } from "../../../shared/ownership/snapshot.ts";
 import { type Derived, hasSameElements } from "../../io/caching/graph.ts";
-import type { DeployerObject } from "../../io/files/index/gitOps.ts";
-import { findTrackingController, getControllerKey, readDeployerConfig, readLiveController } from "../../repository/deployers/deployedBy.ts";
-import type { VersionedId } from "../../repository/deployers/objectId.ts";
-import { adjustApplierForDeployer, findUnitApplier } from "../../repository/deployers/policy.ts";
+import type { DeployerObject } from "../../io/files/public.ts";
+import {
+  adjustApplierForDeployer,
+  findTrackingController,
+  findUnitApplier,
+  getControllerKey,
+  readDeployerConfig,
+  readLiveController,
+  type VersionedId,
+} from "../../repository/deployers/public.ts";
 import type { SessionSources } from "../liveState/sources.ts";
 import { isComparedWithLive } from "../openFiles/documentCache.ts";
 import type { LocatedObject, ObjectSummary, OpenFile } from "../openFiles/openFile.ts";

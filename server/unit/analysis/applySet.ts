@@ -6,7 +6,7 @@ import { isDeepStrictEqual } from "node:util";
 import { getOrCompute, groupBy } from "../../../shared/fieldpath/collections.ts";
 import { equalValues } from "../../../shared/fieldpath/compare.ts";
 import { isPodPolicy, type PodPolicyChange, toPodPolicyChange } from "../../../shared/ownership/admission/model.ts";
-import { getVersionedId } from "../../repository/deployers/objectId.ts";
+import { getVersionedId } from "../../repository/deployers/public.ts";
 import { type DocumentCache, isComparedWithLive, toNamespaceId } from "../openFiles/documentCache.ts";
 import type { ObjectSummary, OpenFile, YamlDocument } from "../openFiles/openFile.ts";
 

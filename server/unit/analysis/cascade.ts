@@ -3,10 +3,14 @@ import { stringAt } from "../../../shared/fieldpath/value.ts";
 import { getUpToDateLiveObject } from "../../../shared/ownership/snapshot.ts";
 import { formatList, formatObjectKey } from "../../../shared/ownership/words.ts";
 import type { ClusterTarget, ObjectKey } from "../../io/cluster/ports.ts";
-import type { NotCheckedReason } from "../../repository/deployers/applyUnit.ts";
-import { indexObjectKeys } from "../../repository/deployers/inventory.ts";
-import { getObjectId } from "../../repository/deployers/objectId.ts";
-import { findCascadingDeletion, hasCascadingDeletion, isGenerator } from "../../repository/deployers/registry.ts";
+import {
+  findCascadingDeletion,
+  getObjectId,
+  hasCascadingDeletion,
+  indexObjectKeys,
+  isGenerator,
+  type NotCheckedReason,
+} from "../../repository/deployers/public.ts";
 import type { LiveObjectStore } from "../liveState/liveStore.ts";
 import type { RemovedObject } from "./removalFindings.ts";
 

@@ -1,13 +1,17 @@
 /** Finds the source lines that name a unit's charts. A deletion that cannot be traced to a Helm value is reported on one of these lines. */
 import path from "node:path";
 import { stringAt, type Value } from "../../../shared/fieldpath/value.ts";
-import type { RenderedUnit } from "../../repository/catalog/renderings.ts";
-import type { SourceLocation } from "../../repository/deployers/applyUnit.ts";
-import { fieldAt, itemsAt } from "../../repository/deployers/locatedFields.ts";
-import type { Release } from "../../repository/render/helm/release.ts";
-import { type LocatedValue, locateValue, parseDocumentsIfValid, type ValueLocation } from "../../repository/render/locatedValues.ts";
-import type { Rendering } from "../../repository/render/model.ts";
-import { mapRangeThroughEdit } from "../../repository/render/typing.ts";
+import type { RenderedUnit } from "../../repository/catalog/public.ts";
+import { fieldAt, itemsAt, type SourceLocation } from "../../repository/deployers/public.ts";
+import {
+  type LocatedValue,
+  locateValue,
+  mapRangeThroughEdit,
+  parseDocumentsIfValid,
+  type Release,
+  type Rendering,
+  type ValueLocation,
+} from "../../repository/render/public.ts";
 
 /** A dependency of an umbrella chart, or an entry of a kustomization's `helmCharts`. */
 export interface IncludedChart extends SourceLocation {

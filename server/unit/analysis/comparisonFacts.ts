@@ -13,10 +13,8 @@ import { describeHelmOrArgoHook } from "../../../shared/ownership/deployers.ts";
 import { lacksRequiredNamespace } from "../../../shared/ownership/outcome.ts";
 import { predict } from "../../../shared/ownership/predict.ts";
 import { getUpToDateLiveObject, type Snapshot } from "../../../shared/ownership/snapshot.ts";
-import { listIgnoredEdits } from "../../checks/rules/deployment/ignoredEdit.ts";
-import { toControllerObject } from "../../repository/deployers/deployer.ts";
-import { deployers, findDeployer, isProjectKind } from "../../repository/deployers/registry.ts";
-import type { ComparisonFacts } from "../../repository/deployers/unitRun.ts";
+import { listIgnoredEdits } from "../../checks/rules/public.ts";
+import { type ComparisonFacts, deployers, findDeployer, isProjectKind, toControllerObject } from "../../repository/deployers/public.ts";
 import type { ObjectOutcome, PlanAction } from "../types/plan.ts";
 
 /** Undefined for an object that has a name, and is neither a hook nor compared by its deployer before the apply. */

@@ -7,10 +7,7 @@ import { type Range, rangesTouch, type TextEdit } from "../../../shared/manifest
 import { hasSecretValues } from "../../../shared/manifest/writtenText.ts";
 import type { Snapshot } from "../../../shared/ownership/snapshot.ts";
 import { formatCount } from "../../../shared/ownership/words.ts";
-import type { FindingToFix, SavedFile } from "../../checks/fixes/fix.ts";
-import { fixAll } from "../../checks/fixes/fixAll.ts";
-import { listSimulatedFixes } from "../../checks/fixes/fixes.ts";
-import { simulateEdits } from "../../checks/fixes/simulate.ts";
+import { type FindingToFix, fixAll, listSimulatedFixes, type SavedFile, simulateEdits } from "../../checks/fixes/public.ts";
 import { LRUCache } from "../../io/caching/lruCache.ts";
 import type { OpenFile, YamlDocument } from "../openFiles/openFile.ts";
 import type { FileFinding, FileFix, ObjectFinding } from "../types/findings.ts";

@@ -7,10 +7,14 @@ import { nameContainsPlaceholder } from "../../../shared/manifest/placeholders.t
 import { kubectlClientSideManager } from "../../../shared/ownership/managers.ts";
 import type { LiveLookupResult } from "../../../shared/ownership/snapshot.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";
-import { getControllerKey, readDeployerConfig } from "../../repository/deployers/deployedBy.ts";
-import type { Deployer } from "../../repository/deployers/deployer.ts";
-import { helmCliDeployer } from "../../repository/deployers/helm/command.ts";
-import { deployers, findDeployer } from "../../repository/deployers/registry.ts";
+import {
+  type Deployer,
+  deployers,
+  findDeployer,
+  getControllerKey,
+  helmCliDeployer,
+  readDeployerConfig,
+} from "../../repository/deployers/public.ts";
 import type { SessionSources } from "../liveState/sources.ts";
 import type { ObjectSummary, OpenFile } from "../openFiles/openFile.ts";
 

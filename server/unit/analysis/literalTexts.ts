@@ -5,7 +5,7 @@ import type { ManifestObject } from "../../../shared/manifest/model.ts";
 import { collectTexts, containsPlaceholder, mayHavePlaceholder } from "../../../shared/manifest/placeholders.ts";
 import { readLastAppliedObject } from "../../../shared/ownership/owners.ts";
 import type { LiveLookupResult, LiveObject } from "../../../shared/ownership/snapshot.ts";
-import { unknownValuePlaceholder } from "../../repository/render/helm/values.ts";
+import { unknownValuePlaceholder } from "../../repository/render/public.ts";
 
 /** `isFinal`: the object is rendered as its deployer sends it, so no later step can substitute anything. */
 export function withLiteralTexts(object: ManifestObject, answer: LiveLookupResult, isFinal: boolean): ManifestObject {

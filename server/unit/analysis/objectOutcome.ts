@@ -29,12 +29,9 @@ import { findUnservedVersionOfRelease, listFieldsHelm3MayRemove } from "../../..
 import { formatOwnerNames, formatShortFieldPath } from "../../../shared/ownership/words.ts";
 import { failsDriftCheck, hasCorrectedDrift } from "../../../shared/ownership/writes/driftCorrection.ts";
 import { valueAtPath } from "../../../shared/typed/atPath.ts";
-import { describeApplierOfObject } from "../../checks/printers/applierText.ts";
-import { doesAnyRuleReportFailure } from "../../checks/rules/check.ts";
-import { listRefusedRedefinitions } from "../../checks/rules/deployment/sameObjectTwice.ts";
-import { findUndeployedReason } from "../../checks/rules/deployment/undeployedFile.ts";
-import type { NotCheckedReason } from "../../repository/deployers/applyUnit.ts";
-import { adviseOnOtherCluster } from "../../repository/deployers/destination.ts";
+import { describeApplierOfObject } from "../../checks/printers/public.ts";
+import { doesAnyRuleReportFailure, findUndeployedReason, listRefusedRedefinitions } from "../../checks/rules/public.ts";
+import { adviseOnOtherCluster, type NotCheckedReason } from "../../repository/deployers/public.ts";
 import { getGapCauseOfRead } from "../liveState/liveAnswers.ts";
 import { findHelm3ReleaseOfObject, findHelmReleaseOfObject } from "../liveState/releases.ts";
 import type { ApplyExtent, LiveStatus, ObjectOutcome, PlanAction } from "../types/plan.ts";

@@ -7,9 +7,15 @@
 import type { HelmRelease } from "../../../shared/manifest/helmMetadata.ts";
 import { type Applier, getUpToDateLiveObject, type LiveObject, type RetirableUnit } from "../../../shared/ownership/snapshot.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";
-import { indexObjectKeys } from "../../repository/deployers/inventory.ts";
-import { listTrackingUnits, nameUnit, type TrackingUnit } from "../../repository/deployers/otherUnit.ts";
-import { findCascadingDeletion, findDeployer, findDeployerOfApplier } from "../../repository/deployers/registry.ts";
+import {
+  findCascadingDeletion,
+  findDeployer,
+  findDeployerOfApplier,
+  indexObjectKeys,
+  listTrackingUnits,
+  nameUnit,
+  type TrackingUnit,
+} from "../../repository/deployers/public.ts";
 import type { SessionSources } from "../liveState/sources.ts";
 import type { LocatedObject, OpenFile } from "../openFiles/openFile.ts";
 import type { ApplierResolver } from "./appliers.ts";

@@ -7,17 +7,19 @@ import { getOrCompute, memoize } from "../../../shared/fieldpath/collections.ts"
 import { stringAt } from "../../../shared/fieldpath/value.ts";
 import { type Derived, isSameJson } from "../../io/caching/graph.ts";
 import type { ClusterTarget } from "../../io/cluster/ports.ts";
-import type { DeployerObject } from "../../io/files/index/gitOps.ts";
+import type { DeployerObject } from "../../io/files/public.ts";
 import {
   belongsToOtherCluster,
+  type Destination,
+  describeController,
+  findDestination,
   getControllerKey,
   isTrackedBy,
   listNamesakeAncestors,
+  type OtherCluster,
+  type Placement,
   readLiveController,
-} from "../../repository/deployers/deployedBy.ts";
-import { describeController } from "../../repository/deployers/deployer.ts";
-import type { Destination, OtherCluster, Placement } from "../../repository/deployers/destination.ts";
-import { findDestination } from "../../repository/deployers/registry.ts";
+} from "../../repository/deployers/public.ts";
 import type { SessionSources } from "../liveState/sources.ts";
 import type { OpenFile } from "../openFiles/openFile.ts";
 import { getTargetId } from "../openFiles/targets.ts";

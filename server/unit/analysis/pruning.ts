@@ -10,17 +10,24 @@ import { stringAt, type Value } from "../../../shared/fieldpath/value.ts";
 import type { GapCause } from "../../../shared/manifest/gapCause.ts";
 import { getUpToDateLiveObject } from "../../../shared/ownership/snapshot.ts";
 import { formatList, formatObjectKey } from "../../../shared/ownership/words.ts";
-import { deletionLosesData } from "../../checks/rules/removals/removesObject.ts";
+import { deletionLosesData } from "../../checks/rules/public.ts";
 import { type Derived, isSameJson } from "../../io/caching/graph.ts";
 import type { ClusterTarget, ObjectKey } from "../../io/cluster/ports.ts";
-import type { DeployerObject } from "../../io/files/index/gitOps.ts";
-import type { RenderedUnit } from "../../repository/catalog/renderings.ts";
-import type { ApplyUnit, NotCheckedReason } from "../../repository/deployers/applyUnit.ts";
-import { isTrackedBy, readDeployerConfig } from "../../repository/deployers/deployedBy.ts";
-import type { Deployer, TrackingOwner } from "../../repository/deployers/deployer.ts";
-import { diffInventory, type InventoryDiff, type RenderedObjectKey } from "../../repository/deployers/inventory.ts";
-import { resolvePrunedObjects } from "../../repository/deployers/policy.ts";
-import { findDeployer } from "../../repository/deployers/registry.ts";
+import type { DeployerObject } from "../../io/files/public.ts";
+import type { RenderedUnit } from "../../repository/catalog/public.ts";
+import {
+  type ApplyUnit,
+  type Deployer,
+  diffInventory,
+  findDeployer,
+  type InventoryDiff,
+  isTrackedBy,
+  type NotCheckedReason,
+  type RenderedObjectKey,
+  readDeployerConfig,
+  resolvePrunedObjects,
+  type TrackingOwner,
+} from "../../repository/deployers/public.ts";
 import { belongsToRelease, type Inventory } from "../liveState/inventories.ts";
 import { getGapCauseOfRead } from "../liveState/liveAnswers.ts";
 import type { SessionSources } from "../liveState/sources.ts";

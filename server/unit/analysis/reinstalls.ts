@@ -3,8 +3,7 @@
 import type { Value } from "../../../shared/fieldpath/value.ts";
 import { getUpToDateLiveObject, type Snapshot } from "../../../shared/ownership/snapshot.ts";
 import type { ClusterTarget, ObjectKey } from "../../io/cluster/ports.ts";
-import { toControllerObject } from "../../repository/deployers/deployer.ts";
-import { findCascadingDeletion, findDeployer, reinstallingKinds } from "../../repository/deployers/registry.ts";
+import { findCascadingDeletion, findDeployer, reinstallingKinds, toControllerObject } from "../../repository/deployers/public.ts";
 import type { LiveObjectStore } from "../liveState/liveStore.ts";
 import type { SessionSources } from "../liveState/sources.ts";
 import type { OpenFile } from "../openFiles/openFile.ts";

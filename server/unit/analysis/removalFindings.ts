@@ -9,17 +9,20 @@ import { readObjectKey } from "../../../shared/manifest/objectKey.ts";
 import type { PrunedObject } from "../../../shared/ownership/applyPolicy.ts";
 import { composeFindingHeadline } from "../../../shared/ownership/finding.ts";
 import type { LiveSource } from "../../../shared/ownership/snapshot.ts";
-import { escapeMarkdown } from "../../checks/printers/markdown.ts";
-import { createFindingUnlessSuppressed } from "../../checks/rules/check.ts";
-import { describePrunedObjects, explainPrunedObject, removesObject } from "../../checks/rules/removals/removesObject.ts";
+import { escapeMarkdown } from "../../checks/printers/public.ts";
+import { createFindingUnlessSuppressed, describePrunedObjects, explainPrunedObject, removesObject } from "../../checks/rules/public.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";
-import type { RenderedUnit } from "../../repository/catalog/renderings.ts";
-import { type RunningHook, readRunningHook } from "../../repository/deployers/helm/hooks.ts";
-import { indexObjectKeys, type NoLongerRenderedObject, type RenderedObjectKey } from "../../repository/deployers/inventory.ts";
-import { findDeployer } from "../../repository/deployers/registry.ts";
-import { getToolProfile } from "../../repository/deployers/tools.ts";
-import { createDisablingValueFinder, type DisablingChartValue } from "../../repository/render/helm/disablingValue.ts";
-import { plansHooks } from "../../repository/render/helm/hooks.ts";
+import type { RenderedUnit } from "../../repository/catalog/public.ts";
+import {
+  findDeployer,
+  getToolProfile,
+  indexObjectKeys,
+  type NoLongerRenderedObject,
+  type RenderedObjectKey,
+  type RunningHook,
+  readRunningHook,
+} from "../../repository/deployers/public.ts";
+import { createDisablingValueFinder, type DisablingChartValue, plansHooks } from "../../repository/render/public.ts";
 import type { DocumentCache } from "../openFiles/documentCache.ts";
 import type { OpenFile } from "../openFiles/openFile.ts";
 import type { FileFinding, ObjectFinding } from "../types/findings.ts";

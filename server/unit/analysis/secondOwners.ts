@@ -14,10 +14,14 @@ import {
 import { getUpToDateLiveObject, type Snapshot } from "../../../shared/ownership/snapshot.ts";
 import { type Derived, isSameJson } from "../../io/caching/graph.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";
-import { readDeployerConfig } from "../../repository/deployers/deployedBy.ts";
-import type { DeployerConfig, TrackingOwner } from "../../repository/deployers/deployer.ts";
-import type { VersionedId } from "../../repository/deployers/objectId.ts";
-import { findLabelledHelmRelease, isStillUpgrading } from "../../repository/deployers/otherUnit.ts";
+import {
+  type DeployerConfig,
+  findLabelledHelmRelease,
+  isStillUpgrading,
+  readDeployerConfig,
+  type TrackingOwner,
+  type VersionedId,
+} from "../../repository/deployers/public.ts";
 import { belongsToRelease } from "../liveState/inventories.ts";
 import type { SessionSources } from "../liveState/sources.ts";
 import type { LocatedObject, OpenFile } from "../openFiles/openFile.ts";

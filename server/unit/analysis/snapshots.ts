@@ -10,12 +10,17 @@ import { formatAge } from "../../../shared/ownership/words.ts";
 import { getClusterLookupNamespace } from "../../../shared/ownership/writes/sentObject.ts";
 import { hasSameElements, isSameJson } from "../../io/caching/graph.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";
-import { isSameDeployerConfig, readDeployerConfig } from "../../repository/deployers/deployedBy.ts";
-import type { DeployerConfig } from "../../repository/deployers/deployer.ts";
-import { getObjectId } from "../../repository/deployers/objectId.ts";
-import { findOtherTrackingUnit } from "../../repository/deployers/otherUnit.ts";
-import { findUnitApplier, resolveApplyPolicy, resolvePrunedObjects } from "../../repository/deployers/policy.ts";
-import { disablesSubstitution } from "../../repository/deployers/registry.ts";
+import {
+  type DeployerConfig,
+  disablesSubstitution,
+  findOtherTrackingUnit,
+  findUnitApplier,
+  getObjectId,
+  isSameDeployerConfig,
+  readDeployerConfig,
+  resolveApplyPolicy,
+  resolvePrunedObjects,
+} from "../../repository/deployers/public.ts";
 import { isLiveDumpWithoutFindings } from "../liveState/dumps.ts";
 import type { LiveAnswerWithObject } from "../liveState/liveAnswers.ts";
 import type { LiveObjectStore, SavedObjectOrLiveAnswer } from "../liveState/liveStore.ts";

@@ -1,14 +1,16 @@
 /** Reports the render problems on which the real tool fails too. */
 
 import { valueAt } from "../../../shared/fieldpath/value.ts";
-import { buildFails } from "../../checks/rules/deployment/buildFails.ts";
-import { releaseBlocked } from "../../checks/rules/deployment/helmRelease.ts";
-import type { RenderedUnit } from "../../repository/catalog/renderings.ts";
-import type { ApplyUnit, SourceLocation } from "../../repository/deployers/applyUnit.ts";
-import type { UnitDecision } from "../../repository/deployers/deployer.ts";
-import { getToolProfile } from "../../repository/deployers/tools.ts";
-import type { UnitFindingDraft } from "../../repository/deployers/unitRuleFinding.ts";
-import type { RenderProblem } from "../../repository/render/model.ts";
+import { buildFails, releaseBlocked } from "../../checks/rules/public.ts";
+import type { RenderedUnit } from "../../repository/catalog/public.ts";
+import {
+  type ApplyUnit,
+  getToolProfile,
+  type SourceLocation,
+  type UnitDecision,
+  type UnitFindingDraft,
+} from "../../repository/deployers/public.ts";
+import type { RenderProblem } from "../../repository/render/public.ts";
 
 export function listRenderProblems({ rendering }: RenderedUnit): readonly RenderProblem[] {
   return [rendering.refusal ?? [], rendering.leftOut ?? []].flat();

@@ -7,11 +7,10 @@ import { readObjectKey } from "../../../shared/manifest/objectKey.ts";
 import { parseDirectiveComments } from "../../../shared/manifest/parseDocument.ts";
 import type { RenderFacts } from "../../../shared/ownership/renderFacts.ts";
 import { type IncrementalGraph, isSameJson } from "../../io/caching/graph.ts";
-import type { DeployerObject } from "../../io/files/index/gitOps.ts";
-import type { RenderedUnit } from "../../repository/catalog/renderings.ts";
-import { getObjectId } from "../../repository/deployers/objectId.ts";
-import { installsCrds } from "../../repository/render/helm/release.ts";
-import type { RenderedObject, Rendering } from "../../repository/render/model.ts";
+import type { DeployerObject } from "../../io/files/public.ts";
+import type { RenderedUnit } from "../../repository/catalog/public.ts";
+import { getObjectId } from "../../repository/deployers/public.ts";
+import { installsCrds, type RenderedObject, type Rendering } from "../../repository/render/public.ts";
 import type { OpenFile } from "../openFiles/openFile.ts";
 import type { FileApplyContext, OpenFiles } from "../openFiles/openFiles.ts";
 

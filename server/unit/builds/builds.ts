@@ -3,12 +3,10 @@
 import { memoize } from "../../../shared/fieldpath/collections.ts";
 import { parseDocumentTrees } from "../../../shared/manifest/documents.ts";
 import { isSameJson } from "../../io/caching/graph.ts";
-import type { DeployerObject } from "../../io/files/index/gitOps.ts";
-import type { ObjectInCluster } from "../../repository/catalog/innerUnits.ts";
-import type { RenderedUnit } from "../../repository/catalog/renderings.ts";
-import type { ApplyUnit } from "../../repository/deployers/applyUnit.ts";
-import { hasFieldSetInFile, type RenderedObject } from "../../repository/render/model.ts";
-import { applyEditToRendering } from "../../repository/render/typing.ts";
+import type { DeployerObject } from "../../io/files/public.ts";
+import type { ObjectInCluster, RenderedUnit } from "../../repository/catalog/public.ts";
+import type { ApplyUnit } from "../../repository/deployers/public.ts";
+import { applyEditToRendering, hasFieldSetInFile, type RenderedObject } from "../../repository/render/public.ts";
 import type { SnapshotDependencies } from "../analysis/snapshots.ts";
 import type { OpenFile, YamlDocument } from "../openFiles/openFile.ts";
 import { buildUriPrefix, createBuildFiles, isBuildFile, partialBuildUriPrefix, showRendering } from "./buildFiles.ts";

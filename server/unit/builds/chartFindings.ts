@@ -9,26 +9,26 @@ import { compareCollections, explainEquivalentValues } from "../../../shared/own
 import { shortenDifferingValues } from "../../../shared/ownership/text/differingText.ts";
 import { findUnknownInputAffecting } from "../../../shared/ownership/unknownInputs.ts";
 import { formatOwnerNames, formatShortFieldPath } from "../../../shared/ownership/words.ts";
-import { adviseApplyingChartCrds } from "../../checks/rules/advice/charts.ts";
-import { adviseLeavingToController } from "../../checks/rules/advice/controllers.ts";
-import { adviseForce } from "../../checks/rules/advice/force.ts";
-import { adviseOnIgnoreRule } from "../../checks/rules/advice/ignoreRule.ts";
-import { advisePlatformOptOut } from "../../checks/rules/advice/platforms.ts";
-import { isSecretData } from "../../checks/rules/advice/secrets.ts";
-import { replacesList } from "../../checks/rules/lists/replacesList.ts";
 import {
+  adviseApplyingChartCrds,
+  adviseForce,
+  adviseLeavingToController,
+  adviseOnIgnoreRule,
+  advisePlatformOptOut,
   adviseSafeResolution,
   applyConflict,
   describeConflict,
+  editedByHand,
   getForceOptionUnlessAutoscaled,
-} from "../../checks/rules/ownership/applyConflict.ts";
-import { editedByHand } from "../../checks/rules/ownership/editedByHand.ts";
-import { takesOver } from "../../checks/rules/ownership/takesOver.ts";
-import { removesField } from "../../checks/rules/removals/removesField.ts";
-import { nullValue } from "../../checks/rules/validity/nullValue.ts";
-import { unknownField } from "../../checks/rules/validity/unknownField.ts";
-import { getToolProfile } from "../../repository/deployers/tools.ts";
-import type { FieldSource, RenderedObject } from "../../repository/render/model.ts";
+  isSecretData,
+  nullValue,
+  removesField,
+  replacesList,
+  takesOver,
+  unknownField,
+} from "../../checks/rules/public.ts";
+import { getToolProfile } from "../../repository/deployers/public.ts";
+import type { FieldSource, RenderedObject } from "../../repository/render/public.ts";
 import type { UnitBuild } from "./builds.ts";
 
 /** A finding of a rendered object, with the source of its field. */

@@ -5,9 +5,9 @@
 import { memoize } from "../../../shared/fieldpath/collections.ts";
 import { equalValues } from "../../../shared/fieldpath/compare.ts";
 import { isList, isMap, stringAt, type Value } from "../../../shared/fieldpath/value.ts";
-import type { DeployerObject } from "../../io/files/index/gitOps.ts";
-import type { ObjectInCluster } from "../../repository/catalog/innerUnits.ts";
-import { isTrackedBy } from "../../repository/deployers/deployedBy.ts";
+import type { DeployerObject } from "../../io/files/public.ts";
+import type { ObjectInCluster } from "../../repository/catalog/public.ts";
+import { isTrackedBy } from "../../repository/deployers/public.ts";
 
 /** A unit's objects with their live state. */
 export interface UnitEvidence {

@@ -1,14 +1,16 @@
 /** The render problems that depend on the cluster: it lacks an object that the deployer reads, or an API that the chart looks up. */
 import { valueAt } from "../../../shared/fieldpath/value.ts";
 import { formatObjectKey } from "../../../shared/ownership/words.ts";
-import { listUnitAndAncestors } from "../../repository/catalog/unitFinder.ts";
-import { readDeployerConfig } from "../../repository/deployers/deployedBy.ts";
-import { isSameTrackingOwner } from "../../repository/deployers/deployer.ts";
-import { getObjectId } from "../../repository/deployers/objectId.ts";
-import { deployers, findDeployer } from "../../repository/deployers/registry.ts";
-import { getToolProfile } from "../../repository/deployers/tools.ts";
-import type { RenderProblem, RequiredObject } from "../../repository/render/model.ts";
-import { withoutCertainty } from "../../repository/render/refusals.ts";
+import { listUnitAndAncestors } from "../../repository/catalog/public.ts";
+import {
+  deployers,
+  findDeployer,
+  getObjectId,
+  getToolProfile,
+  isSameTrackingOwner,
+  readDeployerConfig,
+} from "../../repository/deployers/public.ts";
+import { type RenderProblem, type RequiredObject, withoutCertainty } from "../../repository/render/public.ts";
 import { hasLiveObjects, type SnapshotDependencies } from "../analysis/snapshots.ts";
 import type { UnitBuild } from "./builds.ts";
 

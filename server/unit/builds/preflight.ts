@@ -3,12 +3,15 @@
 import { getUpToDateLiveObject } from "../../../shared/ownership/snapshot.ts";
 import { findBundledKind } from "../../../shared/schema/bundled.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";
-import { readDeployerConfig } from "../../repository/deployers/deployedBy.ts";
-import { type DeployerConfig, startsNothing } from "../../repository/deployers/deployer.ts";
-import { findLastHelmApplyMethod } from "../../repository/deployers/helm/command.ts";
-import type { LiveReleaseObject } from "../../repository/deployers/preflight.ts";
-import { findDeployer } from "../../repository/deployers/registry.ts";
-import type { UnitFindingDraft } from "../../repository/deployers/unitRuleFinding.ts";
+import {
+  type DeployerConfig,
+  findDeployer,
+  findLastHelmApplyMethod,
+  type LiveReleaseObject,
+  readDeployerConfig,
+  startsNothing,
+  type UnitFindingDraft,
+} from "../../repository/deployers/public.ts";
 import type { SnapshotDependencies } from "../analysis/snapshots.ts";
 import type { OpenFile } from "../openFiles/openFile.ts";
 import type { Gap } from "../types/plan.ts";

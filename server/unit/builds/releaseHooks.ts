@@ -2,12 +2,14 @@
 
 import { getUpToDateLiveObject } from "../../../shared/ownership/snapshot.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";
-import { readDeployerConfig } from "../../repository/deployers/deployedBy.ts";
-import { startsNothing } from "../../repository/deployers/deployer.ts";
-import { findLastHelmApplyMethod } from "../../repository/deployers/helm/command.ts";
-import type { HookRun } from "../../repository/deployers/preflight.ts";
-import { findDeployer } from "../../repository/deployers/registry.ts";
-import type { UnitFindingDraft } from "../../repository/deployers/unitRuleFinding.ts";
+import {
+  findDeployer,
+  findLastHelmApplyMethod,
+  type HookRun,
+  readDeployerConfig,
+  startsNothing,
+  type UnitFindingDraft,
+} from "../../repository/deployers/public.ts";
 import { isHook } from "../analysis/hooks.ts";
 import type { SessionSources } from "../liveState/sources.ts";
 import type { UnitBuild } from "./builds.ts";

@@ -9,8 +9,8 @@ import { fieldPathAtOffset, findFieldLocations } from "../../../shared/manifest/
 import { containsOffset, type Range, rangesTouch, shiftRange } from "../../../shared/manifest/model.ts";
 import { formatShortValue } from "../../../shared/ownership/words.ts";
 import { jsonPointerToFieldPath, valueAtPath } from "../../../shared/typed/atPath.ts";
-import { escapeMarkdown } from "../../checks/printers/markdown.ts";
-import { type FieldSource, findFieldSource, hasFieldSetInFile } from "../../repository/render/model.ts";
+import { escapeMarkdown } from "../../checks/printers/public.ts";
+import { type FieldSource, findFieldSource, hasFieldSetInFile } from "../../repository/render/public.ts";
 import type { FileAnalyzer } from "../analysis/analysis.ts";
 import { findDocumentAt, type LocatedObject, type OpenFile } from "../openFiles/openFile.ts";
 import type { LocatedHover } from "../types/session.ts";

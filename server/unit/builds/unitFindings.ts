@@ -1,9 +1,8 @@
 /** Findings about a whole unit. Plans and the editor's diagnostics both read them here. */
 
 import type { Snapshot } from "../../../shared/ownership/snapshot.ts";
-import { createFindingUnlessSuppressed } from "../../checks/rules/check.ts";
-import { readDeployerConfig } from "../../repository/deployers/deployedBy.ts";
-import type { UnitFindingDraft } from "../../repository/deployers/unitRuleFinding.ts";
+import { createFindingUnlessSuppressed } from "../../checks/rules/public.ts";
+import { readDeployerConfig, type UnitFindingDraft } from "../../repository/deployers/public.ts";
 import type { SnapshotDependencies } from "../analysis/snapshots.ts";
 import type { UnitFinding } from "../types/findings.ts";
 import { listBuildFailures } from "./buildFailures.ts";

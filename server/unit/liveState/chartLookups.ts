@@ -7,8 +7,8 @@ import { stringAt, type Value } from "../../../shared/fieldpath/value.ts";
 import { maskSecret } from "../../../shared/ownership/secrets.ts";
 import { findBundledKind } from "../../../shared/schema/bundled.ts";
 import type { Cluster, ClusterKind, ClusterTarget, HelmCapabilities } from "../../io/cluster/ports.ts";
-import type { WorkspaceFiles } from "../../io/files/files.ts";
-import type { LookupRequest } from "../../repository/render/helm/lookups.ts";
+import type { WorkspaceFiles } from "../../io/files/public.ts";
+import type { LookupRequest } from "../../repository/render/public.ts";
 
 interface LookupSources {
   readonly findSaved: WorkspaceFiles["findSavedLiveObject"];

@@ -12,12 +12,10 @@ import {
   releaseSecretPrefix,
 } from "../../../shared/manifest/helmMetadata.ts";
 import type { HelmCapabilities, StoredRelease, StoredReleaseResult } from "../../io/cluster/ports.ts";
-import type { WorkspaceFiles } from "../../io/files/files.ts";
-import { decodeReleaseSecret, findNewestRevision, releaseStatuses } from "../../io/files/releaseSecret.ts";
-import type { ChartClusterLookup } from "../../repository/catalog/renderings.ts";
-import { getUnitEntryFile } from "../../repository/catalog/units.ts";
-import type { ApplyUnit } from "../../repository/deployers/applyUnit.ts";
-import { unservedApiAnswer } from "../../repository/render/helm/lookups.ts";
+import { decodeReleaseSecret, findNewestRevision, releaseStatuses, type WorkspaceFiles } from "../../io/files/public.ts";
+import { type ChartClusterLookup, getUnitEntryFile } from "../../repository/catalog/public.ts";
+import type { ApplyUnit } from "../../repository/deployers/public.ts";
+import { unservedApiAnswer } from "../../repository/render/public.ts";
 import { isUnserved, readLookup } from "./chartLookups.ts";
 import { createDeployersHelmFinder } from "./deployersHelm.ts";
 import type { SessionEnvironment } from "./environment.ts";

@@ -4,7 +4,7 @@
  */
 import type { ConnectableContext, LiveLookupResult } from "../../../shared/ownership/snapshot.ts";
 import type { Cluster, ClusterTarget, ObjectReadResult, TargetDescription } from "../../io/cluster/ports.ts";
-import { isWithin } from "../../io/files/findFiles.ts";
+import { isWithin } from "../../io/files/public.ts";
 
 /** Messages that explain why cluster access is disabled. */
 export const connectOffMessage = "fieldOwnership.cluster.connect is off";

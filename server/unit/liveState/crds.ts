@@ -5,9 +5,7 @@
 
 import type { Value } from "../../../shared/fieldpath/value.ts";
 import { type CustomKind, readCrdKinds } from "../../../shared/schema/fromCrd.ts";
-import type { WorkspaceFiles } from "../../io/files/files.ts";
-import type { CommitView } from "../../io/files/index/gitOps.ts";
-import { expandableClassKind } from "../../io/files/index/providedNames.ts";
+import { type CommitView, expandableClassKind, type WorkspaceFiles } from "../../io/files/public.ts";
 import { createDiskScanner } from "../openFiles/diskScanner.ts";
 import type { SessionEnvironment } from "./environment.ts";
 

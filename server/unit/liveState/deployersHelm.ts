@@ -4,9 +4,8 @@ import { getOrCompute } from "../../../shared/fieldpath/collections.ts";
 import type { Value } from "../../../shared/fieldpath/value.ts";
 import { LRUCache } from "../../io/caching/lruCache.ts";
 import type { Cluster, ClusterTarget, DeployersHelm, ObjectKey } from "../../io/cluster/ports.ts";
-import type { WorkspaceFiles } from "../../io/files/files.ts";
-import type { DeployerObject } from "../../io/files/index/gitOps.ts";
-import { findDeployersHelm } from "../../repository/deployers/helmMajor.ts";
+import type { DeployerObject, WorkspaceFiles } from "../../io/files/public.ts";
+import { findDeployersHelm } from "../../repository/deployers/public.ts";
 
 type FindDeployersHelm = (
   controller: DeployerObject,

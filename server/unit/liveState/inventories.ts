@@ -8,16 +8,18 @@ import { findOwningHelmRelease } from "../../../shared/manifest/helmMetadata.ts"
 import { formatList, pluralize } from "../../../shared/ownership/words.ts";
 import { isSameJson } from "../../io/caching/graph.ts";
 import type { ClusterTarget, ObjectKey, ReleaseObjects } from "../../io/cluster/ports.ts";
-import type { DeployerObject } from "../../io/files/index/gitOps.ts";
-import type { NotCheckedReason } from "../../repository/deployers/applyUnit.ts";
-import { getControllerKey, isTrackedBy, readLiveController } from "../../repository/deployers/deployedBy.ts";
+import type { DeployerObject } from "../../io/files/public.ts";
 import {
   type Deployer,
   describeController,
+  getControllerKey,
   isSameTrackingOwner,
+  isTrackedBy,
   type LastHelmRelease,
+  type NotCheckedReason,
+  readLiveController,
   type TrackingOwner,
-} from "../../repository/deployers/deployer.ts";
+} from "../../repository/deployers/public.ts";
 import type { SessionEnvironment } from "./environment.ts";
 import { getGapCauseOfRead } from "./liveAnswers.ts";
 import type { LiveObjectStore } from "./liveStore.ts";

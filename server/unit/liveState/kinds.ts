@@ -10,7 +10,7 @@ import type { KindInfo } from "../../../shared/ownership/snapshot.ts";
 import { findBundledKind } from "../../../shared/schema/bundled.ts";
 import { deducedType } from "../../../shared/schema/deduced.ts";
 import type { SchemaType } from "../../../shared/schema/model.ts";
-import { waitAtMost } from "../../io/async/orAborted.ts";
+import { waitAtMost } from "../../io/async/public.ts";
 import type { Derived } from "../../io/caching/graph.ts";
 import { LRUCache } from "../../io/caching/lruCache.ts";
 import type { Cluster, ClusterKind, ClusterTarget } from "../../io/cluster/ports.ts";

@@ -10,7 +10,7 @@ import type { Settings } from "../../../shared/settings.ts";
 import { isSameJson } from "../../io/caching/graph.ts";
 import type { ClusterKind, ObjectKey, ObjectReadResult } from "../../io/cluster/ports.ts";
 import { hashWithProcessKey } from "../../io/files/processDigest.ts";
-import type { SavedLiveObject } from "../../io/files/savedObjects.ts";
+import type { SavedLiveObject } from "../../io/files/public.ts";
 
 /** Decodes a cluster response and masks Secret values. */
 export function decodeClusterAnswer(answer: ObjectReadResult): LiveLookupResult {

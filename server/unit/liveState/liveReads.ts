@@ -7,7 +7,7 @@
 import { getOrCompute } from "../../../shared/fieldpath/collections.ts";
 import type { LiveLookupResult } from "../../../shared/ownership/snapshot.ts";
 import { formatObjectKey } from "../../../shared/ownership/words.ts";
-import { computeBackoffMs } from "../../io/async/backoff.ts";
+import { computeBackoffMs } from "../../io/async/public.ts";
 import type { Cluster, ClusterTarget, ObjectKey, ObjectReadResult } from "../../io/cluster/ports.ts";
 import { formatStackWithoutMessage } from "../../io/process/safeStack.ts";
 import { type ClusterObjectId, type ClusterObjectKey, getClusterObjectId } from "../openFiles/targets.ts";

@@ -10,7 +10,7 @@ import type { LiveLookupResult } from "../../../shared/ownership/snapshot.ts";
 import { type Derived, isSameJson } from "../../io/caching/graph.ts";
 import { LRUCache } from "../../io/caching/lruCache.ts";
 import type { Cluster, ClusterTarget, ObjectKey } from "../../io/cluster/ports.ts";
-import type { SavedLiveObject } from "../../io/files/savedObjects.ts";
+import type { SavedLiveObject } from "../../io/files/public.ts";
 import { type ClusterObjectId, getClusterObjectId } from "../openFiles/targets.ts";
 import { connectOffMessage, untrustedMessage } from "./consent.ts";
 import type { SessionEnvironment } from "./environment.ts";

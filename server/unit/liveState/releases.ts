@@ -20,10 +20,16 @@ import { mayApplyManifests } from "../../../shared/ownership/managers.ts";
 import type { LiveObject, Snapshot } from "../../../shared/ownership/snapshot.ts";
 import { type Derived, isSameJson } from "../../io/caching/graph.ts";
 import type { ClusterTarget, DiscoveredRelease, ObjectKey, ReleaseRevision, StoredReleaseResult } from "../../io/cluster/ports.ts";
-import { type DeployerConfig, isSameTrackingOwner, type LastHelmRelease, type TrackingOwner } from "../../repository/deployers/deployer.ts";
-import { helmCliDeployer } from "../../repository/deployers/helm/command.ts";
-import { getObjectId, type ObjectId } from "../../repository/deployers/objectId.ts";
-import { findReleaseStorageNamespace } from "../../repository/deployers/registry.ts";
+import {
+  type DeployerConfig,
+  findReleaseStorageNamespace,
+  getObjectId,
+  helmCliDeployer,
+  isSameTrackingOwner,
+  type LastHelmRelease,
+  type ObjectId,
+  type TrackingOwner,
+} from "../../repository/deployers/public.ts";
 import { maskDocumentSecrets } from "../openFiles/documentCache.ts";
 import { type ClusterObjectId, type ClusterObjectKey, getClusterObjectId, getTargetId } from "../openFiles/targets.ts";
 import type { HelmReleaseStatus, ReadableHelmRelease } from "../types/plan.ts";

@@ -18,9 +18,9 @@ import { readCrdKindNames } from "../../../shared/schema/fromCrd.ts";
 import { hasSameElements, type IncrementalGraph, isSameJson } from "../../io/caching/graph.ts";
 import { LRUCache } from "../../io/caching/lruCache.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";
-import type { FileRole } from "../../io/files/files.ts";
 import { hashWithProcessKey } from "../../io/files/processDigest.ts";
-import { getVersionedId, type VersionedId } from "../../repository/deployers/objectId.ts";
+import type { FileRole } from "../../io/files/public.ts";
+import { getVersionedId, type VersionedId } from "../../repository/deployers/public.ts";
 import type { DocumentSummary, LastValidParse, ObjectSummary, OpenFile, YamlDocument } from "./openFile.ts";
 import {
   findLastEditedLine,

@@ -4,7 +4,7 @@ import { getOrCompute, memoize } from "../../../shared/fieldpath/collections.ts"
 import type { Value } from "../../../shared/fieldpath/value.ts";
 import type { IncrementalGraph } from "../../io/caching/graph.ts";
 import { LRUCache } from "../../io/caching/lruCache.ts";
-import { readCommittedTexts } from "../../io/files/git/gitHistory.ts";
+import { readCommittedTexts } from "../../io/files/public.ts";
 import type { DocumentCache } from "./documentCache.ts";
 import { type ObjectSummary, type OpenFile, splitIntoDocuments, type YamlDocument } from "./openFile.ts";
 import type { SessionConfig } from "./targets.ts";

@@ -14,10 +14,8 @@ import type { RenderFacts } from "../../../shared/ownership/renderFacts.ts";
 import type { ManagerNameSettings, RuleSuppression, SeverityByRuleCode, Snapshot } from "../../../shared/ownership/snapshot.ts";
 import type { Derived, GraphInput, IncrementalGraph } from "../../io/caching/graph.ts";
 import type { ClusterTarget, ObjectKey } from "../../io/cluster/ports.ts";
-import type { FileRole } from "../../io/files/files.ts";
-import type { DeployerObject } from "../../io/files/index/gitOps.ts";
-import type { ApplyUnit } from "../../repository/deployers/applyUnit.ts";
-import type { VersionedId } from "../../repository/deployers/objectId.ts";
+import type { DeployerObject, FileRole } from "../../io/files/public.ts";
+import type { ApplyUnit, VersionedId } from "../../repository/deployers/public.ts";
 import type { SourceFile } from "../types/session.ts";
 
 /** One YAML document of an open file. It keeps its identity across edits unless the content to analyze changes. */

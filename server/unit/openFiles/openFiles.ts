@@ -3,11 +3,8 @@
 import { groupBy } from "../../../shared/fieldpath/collections.ts";
 import { toManagerNameSettings } from "../../../shared/ownership/managers.ts";
 import { hasSameElements, type IncrementalGraph, isSameJson } from "../../io/caching/graph.ts";
-import type { FileRole, WorkspaceFiles } from "../../io/files/files.ts";
-import type { DeployerObject } from "../../io/files/index/gitOps.ts";
-import type { ResolvedProjectConfig } from "../../io/files/projectConfig.ts";
-import { getControllerKey, listNamesakeAncestors } from "../../repository/deployers/deployedBy.ts";
-import { getSettingsObjectKeys } from "../../repository/deployers/registry.ts";
+import type { DeployerObject, FileRole, ResolvedProjectConfig, WorkspaceFiles } from "../../io/files/public.ts";
+import { getControllerKey, getSettingsObjectKeys, listNamesakeAncestors } from "../../repository/deployers/public.ts";
 import type { SourceFile } from "../types/session.ts";
 import { type FileConfig, OpenFile } from "./openFile.ts";
 import { type ClusterObjectKey, getTargetId, type TargetResolver } from "./targets.ts";

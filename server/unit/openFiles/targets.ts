@@ -8,9 +8,8 @@ import type { RuleSuppression, SeverityByRuleCode, SeverityOrOff } from "../../.
 import type { Settings } from "../../../shared/settings.ts";
 import type { IncrementalGraph } from "../../io/caching/graph.ts";
 import type { ClusterTarget, ObjectKey } from "../../io/cluster/ports.ts";
-import { isWithin } from "../../io/files/findFiles.ts";
-import type { ResolvedProjectConfig } from "../../io/files/projectConfig.ts";
-import { getVersionedId } from "../../repository/deployers/objectId.ts";
+import { isWithin, type ResolvedProjectConfig } from "../../io/files/public.ts";
+import { getVersionedId } from "../../repository/deployers/public.ts";
 import type { FolderSettings } from "../types/session.ts";
 
 /** An object key together with its target cluster. */

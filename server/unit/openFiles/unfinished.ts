@@ -13,12 +13,7 @@ import { recoverFromSyntaxErrors } from "../../../shared/manifest/recover.ts";
 import type { Finding } from "../../../shared/ownership/finding.ts";
 import type { Snapshot } from "../../../shared/ownership/snapshot.ts";
 import { valueAtPath } from "../../../shared/typed/atPath.ts";
-import { duplicateItem } from "../../checks/rules/lists/duplicateItem.ts";
-import { missingMergeKey } from "../../checks/rules/lists/missingMergeKey.ts";
-import { invalidField } from "../../checks/rules/validity/invalidField.ts";
-import { yamlProblem } from "../../checks/rules/validity/textProblems.ts";
-import { unknownField } from "../../checks/rules/validity/unknownField.ts";
-import { wrongType } from "../../checks/rules/validity/wrongType.ts";
+import { duplicateItem, invalidField, missingMergeKey, unknownField, wrongType, yamlProblem } from "../../checks/rules/public.ts";
 import type { LastValidParse, YamlDocument } from "./openFile.ts";
 
 /** Maps a range in the last valid parse to the current text. */

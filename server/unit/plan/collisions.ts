@@ -6,13 +6,9 @@ import { type ExclusiveKey, listExclusiveKeys, rivalsByKind, takesOverAutoscaler
 import { decodeLiveObject, getUpToDateLiveObject } from "../../../shared/ownership/snapshot.ts";
 import { composeKubectlCommand, formatResourceArgument, toAdvisedCommand } from "../../../shared/ownership/text/kubectlCommands.ts";
 import { formatObjectKey } from "../../../shared/ownership/words.ts";
-import { predecessorCollision } from "../../checks/rules/deployment/references.ts";
+import { predecessorCollision } from "../../checks/rules/public.ts";
 import type { ListableCustomResource, ObjectKey } from "../../io/cluster/ports.ts";
-import type { ApplySequence } from "../../repository/deployers/applySequence.ts";
-import type { ApplyUnit } from "../../repository/deployers/applyUnit.ts";
-import { getObjectId } from "../../repository/deployers/objectId.ts";
-import { deployers } from "../../repository/deployers/registry.ts";
-import { getToolProfile } from "../../repository/deployers/tools.ts";
+import { type ApplySequence, type ApplyUnit, deployers, getObjectId, getToolProfile } from "../../repository/deployers/public.ts";
 import type { LiveObjectStore } from "../liveState/liveStore.ts";
 import type { LiveObjectListCache } from "../liveState/objectLists.ts";
 import type { ObjectFinding, PlanFinding } from "../types/findings.ts";

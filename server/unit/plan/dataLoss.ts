@@ -3,8 +3,7 @@
 import { groupBy } from "../../../shared/fieldpath/collections.ts";
 import type { ObjectName } from "../../../shared/ownership/finding.ts";
 import { formatObjectKey } from "../../../shared/ownership/words.ts";
-import { reinstallsRelease } from "../../checks/rules/removals/reinstallsRelease.ts";
-import { removesObject } from "../../checks/rules/removals/removesObject.ts";
+import { reinstallsRelease, removesObject } from "../../checks/rules/public.ts";
 import type { PlanFinding } from "../types/findings.ts";
 import type { Plan } from "../types/plan.ts";
 import { getStoredKey, listFindings } from "./summary.ts";

@@ -1,5 +1,5 @@
 /** Reads and records what becomes of a predicted object. Nothing here touches a finding: `toPlan` words them from the fate. */
-import { type Fate, isChange } from "../../repository/deployers/unitRun.ts";
+import { type Fate, isChange } from "../../repository/deployers/public.ts";
 import type { PlannedObject } from "../types/plan.ts";
 
 /** Whether only a later apply takes the object's action. */

@@ -3,9 +3,7 @@
 import { groupBy } from "../../../shared/fieldpath/collections.ts";
 import { composeFindingHeadline, composeMessageWithCommand, rewordFinding } from "../../../shared/ownership/finding.ts";
 import { formatCount, formatList, formatObjectKey } from "../../../shared/ownership/words.ts";
-import { recreatesObject } from "../../checks/rules/removals/recreatesObject.ts";
-import { reinstallsRelease } from "../../checks/rules/removals/reinstallsRelease.ts";
-import { removesObject } from "../../checks/rules/removals/removesObject.ts";
+import { recreatesObject, reinstallsRelease, removesObject } from "../../checks/rules/public.ts";
 import type { ObjectFinding, PlanFinding } from "../types/findings.ts";
 import type { Plan } from "../types/plan.ts";
 import { findRestatedLosses, getSubject, isCertainLoss, listLostObjects, losesData } from "./dataLoss.ts";

@@ -1,7 +1,7 @@
 /** Assembles a plan from fragments. Each file or rendering of a unit contributes one fragment. */
 import type { Range } from "../../../shared/manifest/model.ts";
-import { findForceDamage } from "../../checks/rules/advice/force.ts";
-import type { ApplyUnit } from "../../repository/deployers/applyUnit.ts";
+import { findForceDamage } from "../../checks/rules/public.ts";
+import type { ApplyUnit } from "../../repository/deployers/public.ts";
 import type { FileAnalyzer } from "../analysis/analysis.ts";
 import type { SnapshotDependencies } from "../analysis/snapshots.ts";
 import type { UnitBuild } from "../builds/builds.ts";

@@ -1,7 +1,7 @@
 /** Lists the findings of plans for views and reports. */
 
-import { limitInformationFindings } from "../../checks/printers/foldFindings.ts";
-import { namespaceMissing } from "../../checks/rules/validity/namespaces.ts";
+import { limitInformationFindings } from "../../checks/printers/public.ts";
+import { namespaceMissing } from "../../checks/rules/public.ts";
 import type { PlanFinding } from "../types/findings.ts";
 import type { Plan } from "../types/plan.ts";
 import { foldProblems } from "./foldProblems.ts";

@@ -1,9 +1,7 @@
 /** Plans a unit that is for another cluster. Its objects stay in the plan and count as not checked, so that it is never an all-clear. */
 import { formatList } from "../../../shared/ownership/words.ts";
-import { buildFails } from "../../checks/rules/deployment/buildFails.ts";
-import type { NotCheckedReason } from "../../repository/deployers/applyUnit.ts";
-import { adviseOnOtherCluster, type OtherCluster } from "../../repository/deployers/destination.ts";
-import { getToolProfile } from "../../repository/deployers/tools.ts";
+import { buildFails } from "../../checks/rules/public.ts";
+import { adviseOnOtherCluster, getToolProfile, type NotCheckedReason, type OtherCluster } from "../../repository/deployers/public.ts";
 import type { Plan, PlannedObject, PredictedUnit } from "../types/plan.ts";
 
 /** Removes all that was predicted for this cluster. With `keepsValidation`, the findings that need no cluster stay. */

@@ -1,17 +1,17 @@
 /** Plans a rendered unit: the rendering is analyzed like a file, and its source map leads back to the user's files. */
 
 import { formatCount, formatObjectKey } from "../../../shared/ownership/words.ts";
-import { buildFails } from "../../checks/rules/deployment/buildFails.ts";
-import { releaseBlocked } from "../../checks/rules/deployment/helmRelease.ts";
-import { removesField } from "../../checks/rules/removals/removesField.ts";
-import { toolPathEnvVariables } from "../../io/files/programs/findTool.ts";
-import type { RenderedUnit } from "../../repository/catalog/renderings.ts";
-import type { ApplyUnit } from "../../repository/deployers/applyUnit.ts";
-import type { UnitDecision } from "../../repository/deployers/deployer.ts";
-import { getObjectId } from "../../repository/deployers/objectId.ts";
-import { getToolProfile } from "../../repository/deployers/tools.ts";
-import type { Release } from "../../repository/render/helm/release.ts";
-import { findFieldSource, gapCauseByRefusalCode, type Rendering, type RenderProblem } from "../../repository/render/model.ts";
+import { buildFails, releaseBlocked, removesField } from "../../checks/rules/public.ts";
+import { toolPathEnvVariables } from "../../io/files/public.ts";
+import type { RenderedUnit } from "../../repository/catalog/public.ts";
+import { type ApplyUnit, getObjectId, getToolProfile, type UnitDecision } from "../../repository/deployers/public.ts";
+import {
+  findFieldSource,
+  gapCauseByRefusalCode,
+  type Release,
+  type Rendering,
+  type RenderProblem,
+} from "../../repository/render/public.ts";
 import { toSourceLocation } from "../analysis/chartLines.ts";
 import { listBuildFailures, listRenderProblems, locateRenderProblem } from "../builds/buildFailures.ts";
 import type { UnitBuild } from "../builds/builds.ts";

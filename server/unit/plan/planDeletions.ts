@@ -1,7 +1,7 @@
 import { stringAt } from "../../../shared/fieldpath/value.ts";
 import { decodeLiveObject } from "../../../shared/ownership/snapshot.ts";
-import { compareByDataLoss, deletionLosesData } from "../../checks/rules/removals/removesObject.ts";
-import type { NotCheckedReason, SourceLocation } from "../../repository/deployers/applyUnit.ts";
+import { compareByDataLoss, deletionLosesData } from "../../checks/rules/public.ts";
+import type { NotCheckedReason, SourceLocation } from "../../repository/deployers/public.ts";
 import type { Removals } from "../analysis/pruning.ts";
 import { createRemovalFinding } from "../analysis/removalFindings.ts";
 import type { OpenFile } from "../openFiles/openFile.ts";

@@ -5,7 +5,7 @@ import { findFieldLocations } from "../../../shared/manifest/locate.ts";
 import { type Range, shiftRange } from "../../../shared/manifest/model.ts";
 import type { Snapshot } from "../../../shared/ownership/snapshot.ts";
 import { formatCount, formatList, formatObjectKey } from "../../../shared/ownership/words.ts";
-import type { SourceLocation } from "../../repository/deployers/applyUnit.ts";
+import type { SourceLocation } from "../../repository/deployers/public.ts";
 import { explainUncompared } from "../analysis/hooks.ts";
 import { locateDocumentFindings } from "../analysis/locations.ts";
 import type { LocatedObject, OpenFile } from "../openFiles/openFile.ts";

@@ -1,7 +1,6 @@
 /** The warnings and notes that the base of a change has too. Errors and data loss always count, and so does what the apply changes. */
 import { printPath } from "../../../shared/fieldpath/printPath.ts";
-import { deployerOption } from "../../checks/rules/deployment/deployerOption.ts";
-import { unusedFile } from "../../checks/rules/deployment/unusedFile.ts";
+import { deployerOption, unusedFile } from "../../checks/rules/public.ts";
 import type { PlanFinding } from "../types/findings.ts";
 import type { Plan } from "../types/plan.ts";
 import { listFindings } from "./summary.ts";

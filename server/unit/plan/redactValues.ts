@@ -5,7 +5,7 @@
 import path from "node:path";
 import { splitDocuments } from "../../../shared/manifest/documents.ts";
 import { parseDocument } from "../../../shared/manifest/parseDocument.ts";
-import { kustomizationNames } from "../../io/files/index/kustomization.ts";
+import { kustomizationNames } from "../../io/files/public.ts";
 import type { ObjectFinding, PlanFinding } from "../types/findings.ts";
 import { redactSecrets } from "./redactSource.ts";
 

@@ -1,10 +1,13 @@
 /** Relates the objects of one unit to each other. It reports what the order of the apply breaks, and keeps the links for the commit. */
 
 import { groupBy } from "../../../shared/fieldpath/collections.ts";
-import { type ApplySequence, createHelmSequence } from "../../repository/deployers/applySequence.ts";
-import { readDeployerConfig } from "../../repository/deployers/deployedBy.ts";
-import { startsNothing } from "../../repository/deployers/deployer.ts";
-import { getToolProfile } from "../../repository/deployers/tools.ts";
+import {
+  type ApplySequence,
+  createHelmSequence,
+  getToolProfile,
+  readDeployerConfig,
+  startsNothing,
+} from "../../repository/deployers/public.ts";
 import type { Plan, PlannedObject, PredictedUnit } from "../types/plan.ts";
 import { findCollisions } from "./collisions.ts";
 import { findEarlyReferences } from "./earlyReferences.ts";

@@ -3,13 +3,20 @@
  * unit again.
  */
 import type { Value } from "../../../shared/fieldpath/value.ts";
-import { deferredApply } from "../../checks/rules/deployment/deferredApply.ts";
+import { deferredApply } from "../../checks/rules/public.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";
-import { type DeployerConfig, startsNothing, type UnitDecision, type UnitRun } from "../../repository/deployers/deployer.ts";
-import { getObjectId } from "../../repository/deployers/objectId.ts";
-import { findDeployer } from "../../repository/deployers/registry.ts";
-import { type ApplyStep, stopByFailure, type UnitSteps } from "../../repository/deployers/unitRun.ts";
-import { leaveUnstarted } from "../../repository/deployers/unstartedUnit.ts";
+import {
+  type ApplyStep,
+  type DeployerConfig,
+  findDeployer,
+  getObjectId,
+  leaveUnstarted,
+  startsNothing,
+  stopByFailure,
+  type UnitDecision,
+  type UnitRun,
+  type UnitSteps,
+} from "../../repository/deployers/public.ts";
 import { createUnitFinding } from "../builds/unitFindings.ts";
 import type { OpenFile } from "../openFiles/openFile.ts";
 import type { PlannedObject, PredictedUnit, RuleSettings } from "../types/plan.ts";

@@ -1,5 +1,5 @@
 /** Moves what the user has accepted as unknowable out of a plan's gaps. Whatever could be checked is still reported. */
-import type { NotCheckedReason } from "../../repository/deployers/applyUnit.ts";
+import type { NotCheckedReason } from "../../repository/deployers/public.ts";
 import type { Gap, Plan, PlannedObject } from "../types/plan.ts";
 
 /** `listAccepted` returns the causes and kinds that are out of scope for a file. */

@@ -3,10 +3,8 @@
  * instead.
  */
 
-import { releaseOwnership } from "../../checks/rules/deployment/releaseOwnership.ts";
-import { describeDoublyAppliedObject, sharedObject } from "../../checks/rules/deployment/sharedObject.ts";
-import { describeController } from "../../repository/deployers/deployer.ts";
-import { getObjectId } from "../../repository/deployers/objectId.ts";
+import { describeDoublyAppliedObject, releaseOwnership, sharedObject } from "../../checks/rules/public.ts";
+import { describeController, getObjectId } from "../../repository/deployers/public.ts";
 import type { Plan, PlannedObject, RuleSettings } from "../types/plan.ts";
 import { createObjectFinding, withFinding } from "./linkedObjects.ts";
 import { getStoredKey } from "./summary.ts";

@@ -10,8 +10,8 @@ import { createLineIndex, type LineIndex } from "../../../shared/manifest/lineIn
 import { type ManifestDocument, type Range, shiftRange } from "../../../shared/manifest/model.ts";
 import { parsePathRules } from "../../../shared/manifest/pathRules.ts";
 import { nameContainsPlaceholder } from "../../../shared/manifest/placeholders.ts";
-import type { FileRole } from "../../io/files/files.ts";
-import { getToolProfile } from "../../repository/deployers/tools.ts";
+import type { FileRole } from "../../io/files/public.ts";
+import { getToolProfile } from "../../repository/deployers/public.ts";
 import { explainUncompared, isHook } from "../analysis/hooks.ts";
 import type { SnapshotDependencies } from "../analysis/snapshots.ts";
 import { isLiveDumpWithoutFindings } from "../liveState/dumps.ts";

@@ -15,7 +15,7 @@ import { withDefaults } from "../../../shared/ownership/writes/defaults.ts";
 import { predictDriftCorrection } from "../../../shared/ownership/writes/driftCorrection.ts";
 import { getNormalizedSentObject } from "../../../shared/ownership/writes/sentObject.ts";
 import { valueAtPath } from "../../../shared/typed/atPath.ts";
-import { findUndeployedReason } from "../../checks/rules/deployment/undeployedFile.ts";
+import { findUndeployedReason } from "../../checks/rules/public.ts";
 import type { BeforeAfterStates, ObjectState } from "../types/plan.ts";
 
 export function predictBeforeAfterStates(snapshot: Snapshot, locate: BeforeAfterStates["locate"]): BeforeAfterStates {

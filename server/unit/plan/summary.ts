@@ -1,7 +1,7 @@
 /** Summaries, counts and lists over plans. Every report and view uses these functions, so that they all give the same answer. */
 
 import type { ObjectKey } from "../../io/cluster/ports.ts";
-import { getObjectId } from "../../repository/deployers/objectId.ts";
+import { getObjectId } from "../../repository/deployers/public.ts";
 import type { PlanFinding, UnitFinding } from "../types/findings.ts";
 import type { ApplyExtent, Gap, ObjectOutcome, Plan, PlanAction, PlannedObject } from "../types/plan.ts";
 import { isDeferred } from "./fate.ts";

@@ -1,8 +1,7 @@
 /** The first quick fix of an export from a cluster. It covers the whole file, since one object that is left over fails the next apply. */
 import { type Range, rangesTouch } from "../../../shared/manifest/model.ts";
 import { formatCount } from "../../../shared/ownership/words.ts";
-import { exportFixLink, removeServerSetFields } from "../../checks/fixes/cleanExport.ts";
-import { maxTitleLength } from "../../checks/fixes/titles.ts";
+import { exportFixLink, maxTitleLength, removeServerSetFields } from "../../checks/fixes/public.ts";
 import type { OpenFile } from "../openFiles/openFile.ts";
 import type { FileFinding, FileFix, ObjectFinding } from "../types/findings.ts";
 import type { UnownedFieldRemoval } from "../types/unowned.ts";

@@ -6,9 +6,15 @@ import { applyEdits, computeSpanningEdit } from "../../../shared/manifest/applyE
 import { shiftEdits, type TextEdit } from "../../../shared/manifest/model.ts";
 import { getUpToDateLiveObject, type Snapshot } from "../../../shared/ownership/snapshot.ts";
 import { formatList, formatObjectKey, formatOwnerNames, formatShortFieldPath, formatShortValue } from "../../../shared/ownership/words.ts";
-import { type LiveField, type OmittedField, selectLiveFields } from "../../checks/fixes/keepLive/liveFields.ts";
-import { buildLiveValueEdits, withLiveValue } from "../../checks/fixes/keepLive/writeLiveValue.ts";
-import { causesNewError, simulateEdits } from "../../checks/fixes/simulate.ts";
+import {
+  buildLiveValueEdits,
+  causesNewError,
+  type LiveField,
+  type OmittedField,
+  selectLiveFields,
+  simulateEdits,
+  withLiveValue,
+} from "../../checks/fixes/public.ts";
 import { listObjects } from "../analysis/fileObjects.ts";
 import type { UnitBuild } from "../builds/builds.ts";
 import { type FieldToKeep, keepLiveValues } from "../builds/fixes/keep/keepLiveValues.ts";

@@ -7,14 +7,16 @@ import { getForceConflictsOption } from "../../../shared/ownership/managers.ts";
 import { type FieldConflict, findContestedField } from "../../../shared/ownership/predict.ts";
 import type { Snapshot } from "../../../shared/ownership/snapshot.ts";
 import { formatOwnerNames, formatShortFieldPath, formatShortValue } from "../../../shared/ownership/words.ts";
-import { dropField } from "../../checks/fixes/dropField.ts";
-import { findFlippingField } from "../../checks/fixes/flippingField.ts";
-import { keepsWritingField, mayKeepWritingField, needsIgnoreRule } from "../../checks/fixes/leaveField.ts";
-import { fitTextIntoTitle } from "../../checks/fixes/titles.ts";
-import { adviseIgnoringDrift } from "../../checks/rules/advice/controllers.ts";
-import { describeForceDamage, isInjectedValue } from "../../checks/rules/advice/force.ts";
-import { isTightenedAfterInstall } from "../../checks/rules/advice/installOnly.ts";
-import type { RenderedUnit } from "../../repository/catalog/renderings.ts";
+import {
+  dropField,
+  findFlippingField,
+  fitTextIntoTitle,
+  keepsWritingField,
+  mayKeepWritingField,
+  needsIgnoreRule,
+} from "../../checks/fixes/public.ts";
+import { adviseIgnoringDrift, describeForceDamage, isInjectedValue, isTightenedAfterInstall } from "../../checks/rules/public.ts";
+import type { RenderedUnit } from "../../repository/catalog/public.ts";
 import { listObjectFindings } from "../analysis/fileObjects.ts";
 import type { UnitBuild } from "../builds/builds.ts";
 import type { TextsByPath } from "../builds/fixes/leave/candidate.ts";

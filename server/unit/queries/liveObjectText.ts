@@ -2,8 +2,12 @@
 import type { FieldPath } from "../../../shared/fieldpath/pathElement.ts";
 import type { LiveObjectResponse } from "../../../shared/messages.ts";
 import { toSanitizedLine } from "../../../shared/ownership/words.ts";
-import { extractManifestOfManager, listExtractableManagers } from "../../checks/printers/extractManifest.ts";
-import { type LiveObjectWithSchema, printLiveObjectWithOwners } from "../../checks/printers/liveObject.ts";
+import {
+  extractManifestOfManager,
+  type LiveObjectWithSchema,
+  listExtractableManagers,
+  printLiveObjectWithOwners,
+} from "../../checks/printers/public.ts";
 
 /**
  * Prints the live object or, given `manager`, only that manager's fields. `manager` is one of the names in `managers` of an earlier

@@ -2,7 +2,7 @@
 
 import { valueAt } from "../../../shared/fieldpath/value.ts";
 import { getUpToDateLiveObject } from "../../../shared/ownership/snapshot.ts";
-import { readDeployerConfig } from "../../repository/deployers/deployedBy.ts";
+import { readDeployerConfig } from "../../repository/deployers/public.ts";
 import type { OpenFile } from "../openFiles/openFile.ts";
 import { setAside } from "../plan/otherCluster.ts";
 import { isDecidedByComparison, runComparedUnit, type UnitFacts } from "../plan/runUnit.ts";

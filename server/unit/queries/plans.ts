@@ -3,7 +3,7 @@
  * document.
  */
 
-import type { ApplyUnit, SourceLocation } from "../../repository/deployers/applyUnit.ts";
+import type { ApplyUnit, SourceLocation } from "../../repository/deployers/public.ts";
 import { listObjects } from "../analysis/fileObjects.ts";
 import type { UnitBuild } from "../builds/builds.ts";
 import { createSingleFileUnit, type FileUnit, isOwnUnit } from "../builds/fileUnits.ts";

@@ -1,7 +1,7 @@
 /** "Fix all", "Remove Fields I Don't Own" and `fix --keep-live` for every file of a unit. */
 
 import { applyEdits, computeSpanningEdit } from "../../../shared/manifest/applyEdits.ts";
-import { hasFieldSetInFile } from "../../repository/render/model.ts";
+import { hasFieldSetInFile } from "../../repository/render/public.ts";
 import { listFixesInRange, listSafeFixes, mergeFixes } from "../analysis/fileFixes.ts";
 import type { UnitBuild } from "../builds/builds.ts";
 import { toRenderedObjectFix } from "../builds/fixes/renderedFix.ts";

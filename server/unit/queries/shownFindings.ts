@@ -1,7 +1,7 @@
 /** The findings about objects that an open file shows. */
 
-import { findForceDamage } from "../../checks/rules/advice/force.ts";
-import { getObjectId } from "../../repository/deployers/objectId.ts";
+import { findForceDamage } from "../../checks/rules/public.ts";
+import { getObjectId } from "../../repository/deployers/public.ts";
 import { listObjectFindings } from "../analysis/fileObjects.ts";
 import type { UnitBuild } from "../builds/builds.ts";
 import { listBuilds } from "../builds/fileUnits.ts";

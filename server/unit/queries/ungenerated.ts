@@ -7,11 +7,14 @@ import { getUpToDateLiveObject } from "../../../shared/ownership/snapshot.ts";
 import { formatList, formatObjectKey } from "../../../shared/ownership/words.ts";
 import { getClusterLookupNamespace } from "../../../shared/ownership/writes/sentObject.ts";
 import type { ClusterTarget, ObjectKey, ObjectList } from "../../io/cluster/ports.ts";
-import { formatKindNamespaceName } from "../../io/files/index/indexedFile.ts";
-import type { NotCheckedReason } from "../../repository/deployers/applyUnit.ts";
-import { isOwnedBy } from "../../repository/deployers/deployer.ts";
-import { findGeneration, hasCascadingDeletion } from "../../repository/deployers/registry.ts";
-import type { UnitGeneration } from "../../repository/deployers/unitGeneration.ts";
+import { formatKindNamespaceName } from "../../io/files/public.ts";
+import {
+  findGeneration,
+  hasCascadingDeletion,
+  isOwnedBy,
+  type NotCheckedReason,
+  type UnitGeneration,
+} from "../../repository/deployers/public.ts";
 import { findCascadedRemovals, readUntilNoNewObjects } from "../analysis/cascade.ts";
 import { mergeCascadedRemovals } from "../analysis/pruning.ts";
 import type { RemovedObject } from "../analysis/removalFindings.ts";

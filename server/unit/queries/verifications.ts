@@ -18,7 +18,7 @@ import {
   toSanitizedLine,
 } from "../../../shared/ownership/words.ts";
 import { getSentObject } from "../../../shared/ownership/writes/sentObject.ts";
-import { describeDryRunVerification } from "../../checks/printers/verificationText.ts";
+import { describeDryRunVerification } from "../../checks/printers/public.ts";
 import { hasSameElements, isSameJson } from "../../io/caching/graph.ts";
 import { hashWithProcessKey } from "../../io/files/processDigest.ts";
 import type { AnalyzedFiles } from "../builds/buildAnalysis.ts";

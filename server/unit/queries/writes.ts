@@ -4,7 +4,7 @@ import { isList, isMap, stringAt, type Value, type ValueMap } from "../../../sha
 import { evaluateTrees, parseDocumentTrees } from "../../../shared/manifest/documents.ts";
 import { maskSecret } from "../../../shared/ownership/secrets.ts";
 import { YamlError } from "../../../shared/yaml/node.ts";
-import { explainWrite } from "../../checks/printers/explainWrite.ts";
+import { explainWrite } from "../../checks/printers/public.ts";
 import { hashWithProcessKey } from "../../io/files/processDigest.ts";
 import type { LocatedObject } from "../openFiles/openFile.ts";
 import type { ExplainedWrite, UserWriteRequest } from "../types/session.ts";

@@ -3,8 +3,8 @@
  * plans its rivals, so it happens in the background, once, and only for an overlay that shares its failing objects' files with others.
  */
 
-import { readTextFile } from "../../io/files/regularFile.ts";
-import type { OtherCluster } from "../../repository/deployers/destination.ts";
+import { readTextFile } from "../../io/files/public.ts";
+import type { OtherCluster } from "../../repository/deployers/public.ts";
 import type { AnalyzedFiles } from "../builds/buildAnalysis.ts";
 import type { UnitBuild } from "../builds/builds.ts";
 import type { OpenFile } from "../openFiles/openFile.ts";

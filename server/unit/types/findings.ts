@@ -3,9 +3,9 @@
 import type { Position } from "../../../shared/manifest/lineIndex.ts";
 import type { ObjectKey, Range } from "../../../shared/manifest/model.ts";
 import type { Finding } from "../../../shared/ownership/finding.ts";
-import type { Fix } from "../../checks/fixes/fix.ts";
-import type { SourceLocation } from "../../repository/deployers/applyUnit.ts";
-import type { DisablingChartValue } from "../../repository/render/helm/disablingValue.ts";
+import type { Fix } from "../../checks/fixes/public.ts";
+import type { SourceLocation } from "../../repository/deployers/public.ts";
+import type { DisablingChartValue } from "../../repository/render/public.ts";
 import type { LossRemedies } from "./remedies.ts";
 import type { FileEdits } from "./unowned.ts";
 

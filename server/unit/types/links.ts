@@ -4,7 +4,7 @@ import type { Range } from "../../../shared/manifest/model.ts";
 import type { Offer, Reference } from "../../../shared/ownership/references.ts";
 import type { Snapshot } from "../../../shared/ownership/snapshot.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";
-import type { SourceLocation } from "../../repository/deployers/applyUnit.ts";
+import type { SourceLocation } from "../../repository/deployers/public.ts";
 
 export interface UnitLinks {
   /** By the `object` of each planned object. */

@@ -25,13 +25,17 @@ import type {
 import type { DryRunVerification } from "../../../shared/ownership/verification.ts";
 import type { SchemaType } from "../../../shared/schema/model.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";
-import type { Revision } from "../../io/files/git/revision.ts";
-import type { CommitView } from "../../io/files/index/gitOps.ts";
-import type { RenderedUnit } from "../../repository/catalog/renderings.ts";
-import type { ApplyUnit, NotCheckedReason, SourceLocation } from "../../repository/deployers/applyUnit.ts";
-import type { UnitDecision } from "../../repository/deployers/deployer.ts";
-import type { Placement } from "../../repository/deployers/destination.ts";
-import type { ComparisonFacts, Fate } from "../../repository/deployers/unitRun.ts";
+import type { CommitView, Revision } from "../../io/files/public.ts";
+import type { RenderedUnit } from "../../repository/catalog/public.ts";
+import type {
+  ApplyUnit,
+  ComparisonFacts,
+  Fate,
+  NotCheckedReason,
+  Placement,
+  SourceLocation,
+  UnitDecision,
+} from "../../repository/deployers/public.ts";
 import type { ChangedFile } from "./changedFiles.ts";
 import type { ObjectFinding, PlanFinding, UnitFinding } from "./findings.ts";
 import type { UnitLinks } from "./links.ts";

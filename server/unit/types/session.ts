@@ -7,17 +7,19 @@ import type { PodPolicyChange } from "../../../shared/ownership/admission/model.
 import type { LiveLookupResult, Snapshot } from "../../../shared/ownership/snapshot.ts";
 import type { WriteRequest } from "../../../shared/ownership/writes/predictWrite.ts";
 import type { Settings } from "../../../shared/settings.ts";
-import type { HoverAction } from "../../checks/hovers/hover.ts";
-import type { WriteExplanation } from "../../checks/printers/explainWrite.ts";
+import type { HoverAction } from "../../checks/hovers/public.ts";
+import type { WriteExplanation } from "../../checks/printers/public.ts";
 import type { Cluster, HelmCapabilities, Log, ObjectKey, StoredReleaseResult } from "../../io/cluster/ports.ts";
-import type { WorkspaceFiles } from "../../io/files/files.ts";
-import type { ResolvedProjectConfig } from "../../io/files/projectConfig.ts";
-import type { DeployerObjectInFile } from "../../repository/catalog/builtObjects.ts";
-import type { ListLiveObjects, UnitCatalog } from "../../repository/catalog/model.ts";
-import type { OpenFileUnitQueries, RenderedUnit } from "../../repository/catalog/renderings.ts";
-import type { ApplyUnit } from "../../repository/deployers/applyUnit.ts";
-import type { UpgradeFlags } from "../../repository/render/helm/release.ts";
-import type { RenderedObject } from "../../repository/render/model.ts";
+import type { ResolvedProjectConfig, WorkspaceFiles } from "../../io/files/public.ts";
+import type {
+  DeployerObjectInFile,
+  ListLiveObjects,
+  OpenFileUnitQueries,
+  RenderedUnit,
+  UnitCatalog,
+} from "../../repository/catalog/public.ts";
+import type { ApplyUnit } from "../../repository/deployers/public.ts";
+import type { RenderedObject, UpgradeFlags } from "../../repository/render/public.ts";
 import type { FileFix } from "./findings.ts";
 import type { OwnershipService, Plan, PlannedObject, PlanOptions, PredictedUnit, ReadableHelmRelease } from "./plan.ts";
 

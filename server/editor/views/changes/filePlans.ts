@@ -1,10 +1,7 @@
 /** Selects what the plan of the user's changes says about one file. */
 import { memoize } from "../../../../shared/fieldpath/collections.ts";
-import { losesData } from "../../../unit/plan/dataLoss.ts";
-import { isForOtherCluster } from "../../../unit/plan/otherCluster.ts";
-import { isUnitFailure, listFindings } from "../../../unit/plan/summary.ts";
-import type { PlanFinding } from "../../../unit/types/findings.ts";
-import type { Plan } from "../../../unit/types/plan.ts";
+import { isForOtherCluster, isUnitFailure, listFindings, losesData } from "../../../unit/plan/public.ts";
+import type { Plan, PlanFinding } from "../../../unit/types/public.ts";
 import type { Changes } from "../../background/model.ts";
 
 /** Returns the same array for as long as the plans are the same, so that callers can memoize on it. */

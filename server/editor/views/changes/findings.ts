@@ -4,18 +4,17 @@ import { groupBy, memoize } from "../../../../shared/fieldpath/collections.ts";
 import { computeSpanningEdit } from "../../../../shared/manifest/applyEdits.ts";
 import { type Range, rangesTouch, shiftRange } from "../../../../shared/manifest/model.ts";
 import type { Finding } from "../../../../shared/ownership/finding.ts";
-import { undeployedFile } from "../../../checks/rules/deployment/undeployedFile.ts";
-import { unusedFile } from "../../../checks/rules/deployment/unusedFile.ts";
-import { removesObject } from "../../../checks/rules/removals/removesObject.ts";
-import { hasIgnoreComment } from "../../../checks/rules/suppression.ts";
-import { serverWarning } from "../../../checks/rules/validity/serverWarning.ts";
-import { getObjectId } from "../../../repository/deployers/objectId.ts";
-import { foldProblems } from "../../../unit/plan/foldProblems.ts";
-import { listFindingsForEditor, listOccurrences } from "../../../unit/plan/listedFindings.ts";
-import { isForOtherCluster } from "../../../unit/plan/otherCluster.ts";
-import { getViewFindingId, toUri } from "../../../unit/plan/viewIds.ts";
-import type { FileFinding, PlanFinding } from "../../../unit/types/findings.ts";
-import type { Plan } from "../../../unit/types/plan.ts";
+import { hasIgnoreComment, removesObject, serverWarning, undeployedFile, unusedFile } from "../../../checks/rules/public.ts";
+import { getObjectId } from "../../../repository/deployers/public.ts";
+import {
+  foldProblems,
+  getViewFindingId,
+  isForOtherCluster,
+  listFindingsForEditor,
+  listOccurrences,
+  toUri,
+} from "../../../unit/plan/public.ts";
+import type { FileFinding, Plan, PlanFinding } from "../../../unit/types/public.ts";
 import { decidesObject, listPlansOfFile } from "../../store/standing.ts";
 
 /** How the plan revises the findings of a text. */

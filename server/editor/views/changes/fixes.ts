@@ -1,8 +1,7 @@
 /** The quick fixes of the findings that only the plan of the user's changes has. */
 import { type Range, rangesTouch } from "../../../../shared/manifest/model.ts";
-import { listOccurrences } from "../../../unit/plan/listedFindings.ts";
-import type { FileFix } from "../../../unit/types/findings.ts";
-import type { Plan } from "../../../unit/types/plan.ts";
+import { listOccurrences } from "../../../unit/plan/public.ts";
+import type { FileFix, Plan } from "../../../unit/types/public.ts";
 import { toShownFinding } from "./findings.ts";
 import { listLossFixes } from "./lossFixes.ts";
 

@@ -2,12 +2,21 @@
 
 import { binarySearch, groupBy } from "../../../../shared/fieldpath/collections.ts";
 import { findDocumentStarts } from "../../../../shared/manifest/documents.ts";
-import type { SourceLocation } from "../../../repository/deployers/applyUnit.ts";
-import { describeDataLoss, findDataLoss, losesData } from "../../../unit/plan/dataLoss.ts";
-import { listFindings, rankByUrgency, summarize } from "../../../unit/plan/summary.ts";
-import { appendVerdict, describeObjectVerdict, describeSummary, getUnitName, prefixUnitName } from "../../../unit/plan/verdicts.ts";
-import type { Plan, PlannedObject } from "../../../unit/types/plan.ts";
-import type { LensStep, LocatedLens } from "../../../unit/types/session.ts";
+import type { SourceLocation } from "../../../repository/deployers/public.ts";
+import {
+  appendVerdict,
+  describeDataLoss,
+  describeObjectVerdict,
+  describeSummary,
+  findDataLoss,
+  getUnitName,
+  listFindings,
+  losesData,
+  prefixUnitName,
+  rankByUrgency,
+  summarize,
+} from "../../../unit/plan/public.ts";
+import type { LensStep, LocatedLens, Plan, PlannedObject } from "../../../unit/types/public.ts";
 import type { FileStanding } from "../../store/model.ts";
 import { isHarm } from "./filePlans.ts";
 import { listLossSteps } from "./lossFixes.ts";

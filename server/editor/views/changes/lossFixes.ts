@@ -4,12 +4,17 @@ import { groupBy } from "../../../../shared/fieldpath/collections.ts";
 import { computeSpanningEdit } from "../../../../shared/manifest/applyEdits.ts";
 import { createLineIndex } from "../../../../shared/manifest/lineIndex.ts";
 import { type Range, rangesTouch } from "../../../../shared/manifest/model.ts";
-import { findRestatedLosses, losesData } from "../../../unit/plan/dataLoss.ts";
-import { listOccurrences } from "../../../unit/plan/listedFindings.ts";
-import type { FileFix, FileOperation, PlanFinding } from "../../../unit/types/findings.ts";
-import type { Plan } from "../../../unit/types/plan.ts";
-import type { FileChanges, FixStep } from "../../../unit/types/remedies.ts";
-import type { LensStep, LocatedHover } from "../../../unit/types/session.ts";
+import { findRestatedLosses, listOccurrences, losesData } from "../../../unit/plan/public.ts";
+import type {
+  FileChanges,
+  FileFix,
+  FileOperation,
+  FixStep,
+  LensStep,
+  LocatedHover,
+  Plan,
+  PlanFinding,
+} from "../../../unit/types/public.ts";
 import { toShownFinding } from "./findings.ts";
 
 /** Each step parses its file, and the editor asks for fixes whenever the cursor moves. */

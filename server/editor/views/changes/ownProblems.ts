@@ -1,9 +1,8 @@
 /** Separates what the user's changes cause from the errors that were already there. */
 
-import { applyConflict } from "../../../checks/rules/ownership/applyConflict.ts";
-import { listFindings } from "../../../unit/plan/summary.ts";
-import type { PlanFinding } from "../../../unit/types/findings.ts";
-import type { Plan, PlannedObject } from "../../../unit/types/plan.ts";
+import { applyConflict } from "../../../checks/rules/public.ts";
+import { listFindings } from "../../../unit/plan/public.ts";
+import type { Plan, PlanFinding, PlannedObject } from "../../../unit/types/public.ts";
 
 export function isOldError({ isPreexisting, severity }: PlanFinding): boolean {
   return isPreexisting === true && severity === "error";

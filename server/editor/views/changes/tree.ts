@@ -5,20 +5,33 @@ import { groupBy } from "../../../../shared/fieldpath/collections.ts";
 import { composeFindingHeadline, composeShortHeadline } from "../../../../shared/ownership/finding.ts";
 import { formatCount, formatList, formatShortFieldPath, toSanitizedLine } from "../../../../shared/ownership/words.ts";
 import type { ChangesTree, OwnershipTreeNode } from "../../../../shared/protocol/units.ts";
-import { applyConflict } from "../../../checks/rules/ownership/applyConflict.ts";
-import { getToolProfile } from "../../../repository/deployers/tools.ts";
-import { describeDataLoss, findDataLoss, losesData } from "../../../unit/plan/dataLoss.ts";
-import { isDeferred } from "../../../unit/plan/fate.ts";
-import { foldProblems } from "../../../unit/plan/foldProblems.ts";
-import { listOccurrences } from "../../../unit/plan/listedFindings.ts";
-import { describeFileChange, describeOpenChanges, describeUnappliedChange, selectUncountedFiles } from "../../../unit/plan/openChanges.ts";
-import { isForOtherCluster } from "../../../unit/plan/otherCluster.ts";
-import { actionLabels, formatActionCounts, getStoredKey, rankByUrgency, summarize } from "../../../unit/plan/summary.ts";
-import { appendVerdict, getPlaceName } from "../../../unit/plan/verdicts.ts";
-import { getViewObjectId, makeIdsUnique, toFileLocation, toUri } from "../../../unit/plan/viewIds.ts";
-import type { ChangedFile } from "../../../unit/types/changedFiles.ts";
-import type { PlanFinding } from "../../../unit/types/findings.ts";
-import type { Plan, PlannedObject, UnappliedChange } from "../../../unit/types/plan.ts";
+import { applyConflict } from "../../../checks/rules/public.ts";
+import { getToolProfile } from "../../../repository/deployers/public.ts";
+import {
+  actionLabels,
+  appendVerdict,
+  describeDataLoss,
+  describeFileChange,
+  describeOpenChanges,
+  describeUnappliedChange,
+  findDataLoss,
+  foldProblems,
+  formatActionCounts,
+  getPlaceName,
+  getStoredKey,
+  getViewObjectId,
+  isDeferred,
+  isForOtherCluster,
+  listOccurrences,
+  losesData,
+  makeIdsUnique,
+  rankByUrgency,
+  selectUncountedFiles,
+  summarize,
+  toFileLocation,
+  toUri,
+} from "../../../unit/plan/public.ts";
+import type { ChangedFile, Plan, PlanFinding, PlannedObject, UnappliedChange } from "../../../unit/types/public.ts";
 import type { Changes } from "../../background/model.ts";
 import { buildNotCheckedNodes, createNote, hasManagers } from "../unitTree.ts";
 import { isHarm, listChangePlans } from "./filePlans.ts";

@@ -2,8 +2,7 @@
 import { stringAt, stringsAt, type Value, valueAt } from "../../../../shared/fieldpath/value.ts";
 import { formatObjectKey } from "../../../../shared/ownership/words.ts";
 import { getGroupKind } from "../../../../shared/schema/kindNames.ts";
-import { applyFails } from "../../../checks/rules/deployment/applyFails.ts";
-import { buildFails } from "../../../checks/rules/deployment/buildFails.ts";
+import { applyFails, buildFails } from "../../../checks/rules/public.ts";
 import type { DeployerConfig } from "../deployer.ts";
 import { indexObjectKeys } from "../inventory.ts";
 import type { ApplyStep, UnitSteps } from "../unitRun.ts";

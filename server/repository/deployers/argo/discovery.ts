@@ -4,7 +4,7 @@
  */
 import path from "node:path";
 import { isMap, stringAt, stringsAt, type Value, valueAt } from "../../../../shared/fieldpath/value.ts";
-import type { DeclaredApply, DeclaredSource, Repository } from "../../../io/files/index/declarations.ts";
+import type { DeclaredApply, DeclaredSource, Repository } from "../../../io/files/public.ts";
 import { attachTemplateLocations } from "../../render/locatedValues.ts";
 import { throwFailureAt } from "../../render/refusals.ts";
 import type { UnitDiscovery } from "../discovery.ts";

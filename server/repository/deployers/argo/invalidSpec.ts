@@ -1,8 +1,7 @@
 /** The specs and documents for which Argo CD syncs nothing of an Application. Counterparts in Go: `ValidatePermissions` and `ExplicitType`. */
 import path from "node:path";
 import { isMap, stringAt, type Value, valueAt } from "../../../../shared/fieldpath/value.ts";
-import { pathExists } from "../../../io/files/git/repository.ts";
-import { findStats } from "../../../io/files/regularFile.ts";
+import { findStats, pathExists } from "../../../io/files/public.ts";
 import { toLocatedValue } from "../../render/kustomize/sources.ts";
 import type { LocatedValue } from "../../render/locatedValues.ts";
 import type { Rendering } from "../../render/model.ts";

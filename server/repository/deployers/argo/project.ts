@@ -4,7 +4,7 @@
  */
 import { isList, listAt, stringAt, stringsAt, type Value, valueAt } from "../../../../shared/fieldpath/value.ts";
 import { formatObjectKey } from "../../../../shared/ownership/words.ts";
-import { projectRefuses } from "../../../checks/rules/deployment/projectRefuses.ts";
+import { projectRefuses } from "../../../checks/rules/public.ts";
 import type { DeployerConfig } from "../deployer.ts";
 import { matchesArgoGlob } from "../globs.ts";
 import type { ApplyStep, StepFinding, UnitSteps } from "../unitRun.ts";

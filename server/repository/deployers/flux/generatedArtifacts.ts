@@ -1,7 +1,7 @@
 /** Traces a path in an ExternalArtifact to the source that an ArtifactGenerator copies it from. Counterpart in Go: source-watcher's builder. */
 import path from "node:path";
 import { listAt, stringAt, stringsAt, type Value, valueAt } from "../../../../shared/fieldpath/value.ts";
-import type { Repository } from "../../../io/files/index/declarations.ts";
+import type { Repository } from "../../../io/files/public.ts";
 
 /** A path in one of Flux's sources. */
 export interface PathInFluxSource {

@@ -1,8 +1,7 @@
 /** What one reconciliation of a HelmRelease does to its objects. Counterpart in Go: `AtomicRelease.Reconcile`. */
 import { stringAt, type Value, valueAt } from "../../../../shared/fieldpath/value.ts";
 import { formatList, formatObjectKey } from "../../../../shared/ownership/words.ts";
-import { deferredApply } from "../../../checks/rules/deployment/deferredApply.ts";
-import { reinstallsRelease } from "../../../checks/rules/removals/reinstallsRelease.ts";
+import { deferredApply, reinstallsRelease } from "../../../checks/rules/public.ts";
 import { type DeployerConfig, startsNothing, type UnitDecision, type UnitRun } from "../deployer.ts";
 import { type ApplyStep, isCertainFailure, isChange, type StepFinding, stopByFailure, type UnitSteps } from "../unitRun.ts";
 import { leaveUnstarted } from "../unstartedUnit.ts";

@@ -2,7 +2,7 @@
 import path from "node:path";
 import { getOrCompute } from "../../../../shared/fieldpath/collections.ts";
 import type { Glob } from "../../../../shared/manifest/glob.ts";
-import { listFolderAndAncestors, toSlashes } from "../../../io/files/findFiles.ts";
+import { listFolderAndAncestors, toSlashes } from "../../../io/files/public.ts";
 import type { LocatedValue } from "../../render/locatedValues.ts";
 import { throwRenderErrorAt } from "../../render/refusals.ts";
 import type { UnitWorkspace } from "../discovery.ts";

@@ -1,10 +1,7 @@
 /** Resolves the `sourceRef` of a Flux Kustomization or chart to a folder. */
 import path from "node:path";
 import { listAt, stringAt, type Value, valueAt } from "../../../../shared/fieldpath/value.ts";
-import { isWithin, listFolderAndAncestors } from "../../../io/files/findFiles.ts";
-import { hasSameRepositoryName } from "../../../io/files/git/gitUrls.ts";
-import { joinWithin } from "../../../io/files/git/repository.ts";
-import type { Repository } from "../../../io/files/index/declarations.ts";
+import { hasSameRepositoryName, isWithin, joinWithin, listFolderAndAncestors, type Repository } from "../../../io/files/public.ts";
 import type { LocatedValue } from "../../render/locatedValues.ts";
 import { readVersionField, throwRenderErrorAt } from "../../render/refusals.ts";
 import type { SourceFolder, UnitWorkspace } from "../discovery.ts";

@@ -1,9 +1,7 @@
 /** Finds the releases that the Helm command installs. No object declares them: they come from `.field-ownership.yaml` or from flags. */
 
 import path from "node:path";
-import type { WorkspaceFiles } from "../../../io/files/files.ts";
-import { listFolderAndAncestors } from "../../../io/files/findFiles.ts";
-import type { ConfiguredRelease } from "../../../io/files/projectConfig.ts";
+import { type ConfiguredRelease, listFolderAndAncestors, type WorkspaceFiles } from "../../../io/files/public.ts";
 import { type ApplyUnit, getRepositoryRelativeName, locateFileStart, type ReleaseRequest } from "../applyUnit.ts";
 
 /** Creates the apply unit for `helm upgrade --install` of a release. */

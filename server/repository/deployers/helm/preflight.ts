@@ -4,7 +4,7 @@ import type { CommandEffect } from "../../../../shared/ownership/commandEffect.t
 import type { AdvisedCommand } from "../../../../shared/ownership/finding.ts";
 import { composeCommandLine, getCommandContext } from "../../../../shared/ownership/text/kubectlCommands.ts";
 import { formatList, pluralize } from "../../../../shared/ownership/words.ts";
-import { dropsValues, releaseBlocked, releaseTooLarge, removedApi } from "../../../checks/rules/deployment/helmRelease.ts";
+import { dropsValues, releaseBlocked, releaseTooLarge, removedApi } from "../../../checks/rules/public.ts";
 import type { PreflightRequest } from "../preflight.ts";
 import type { UnitRuleFinding } from "../unitRuleFinding.ts";
 import { findRefusedFlags } from "./refusedFlags.ts";

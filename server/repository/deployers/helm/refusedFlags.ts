@@ -1,5 +1,5 @@
 /** The flags of `helm upgrade` that one major version lacks, or that contradict how the release is applied. */
-import { refusedFlag } from "../../../checks/rules/deployment/helmRelease.ts";
+import { refusedFlag } from "../../../checks/rules/public.ts";
 import type { PreflightRequest } from "../preflight.ts";
 import type { UnitRuleFinding } from "../unitRuleFinding.ts";
 

@@ -11,7 +11,7 @@ import { findKnownManager } from "../../../../shared/ownership/managers.ts";
 import { getUpToDateLiveObject, type LiveObject } from "../../../../shared/ownership/snapshot.ts";
 import { composeCommandLine, composeKubectlCommand, toAdvisedCommand } from "../../../../shared/ownership/text/kubectlCommands.ts";
 import { formatList, pluralize } from "../../../../shared/ownership/words.ts";
-import { skippedCrds as rule } from "../../../checks/rules/deployment/helmRelease.ts";
+import { skippedCrds as rule } from "../../../checks/rules/public.ts";
 import type { Release } from "../../render/helm/release.ts";
 import type { PreflightRequest, SkippedCrd } from "../preflight.ts";
 import type { UnitRuleFinding } from "../unitRuleFinding.ts";

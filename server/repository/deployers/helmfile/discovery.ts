@@ -2,9 +2,7 @@
 import path from "node:path";
 import { listAt, stringAt, stringsAt, type Value, valueAt } from "../../../../shared/fieldpath/value.ts";
 import { readDocumentsAsKubectl } from "../../../../shared/manifest/kubectlValues.ts";
-import { toSlashes } from "../../../io/files/findFiles.ts";
-import type { DeclaredApply, Repository } from "../../../io/files/index/declarations.ts";
-import { kustomizationNames } from "../../../io/files/index/kustomization.ts";
+import { type DeclaredApply, kustomizationNames, type Repository, toSlashes } from "../../../io/files/public.ts";
 import type { UnitDiscovery } from "../discovery.ts";
 import { renderRelease } from "./release.ts";
 import { expandReleasePlaceholders, findLocalChart, helmfileBuildAdvice } from "./state.ts";

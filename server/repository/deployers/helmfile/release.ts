@@ -2,8 +2,8 @@
 import path from "node:path";
 import { equalValues } from "../../../../shared/fieldpath/compare.ts";
 import { listAt, stringAt, stringsAt, type Value, valueAt } from "../../../../shared/fieldpath/value.ts";
-import type { ApplyDeclaration } from "../../../io/files/index/declarations.ts";
-import { isVersionInRange } from "../../../io/remoteSources/versionRanges.ts";
+import type { ApplyDeclaration } from "../../../io/files/public.ts";
+import { isVersionInRange } from "../../../io/remoteSources/public.ts";
 import type { Release, ValuesSource } from "../../render/helm/release.ts";
 import type { LocatedValue } from "../../render/locatedValues.ts";
 import { throwFailureAt, throwRenderErrorAt } from "../../render/refusals.ts";

@@ -1,8 +1,7 @@
 /** What a helmfile sets for all of its releases: repositories, defaults, bases and locked versions. */
 import path from "node:path";
 import { listAt, stringAt, type Value } from "../../../../shared/fieldpath/value.ts";
-import { isWithin } from "../../../io/files/findFiles.ts";
-import type { Repository } from "../../../io/files/index/declarations.ts";
+import { isWithin, type Repository } from "../../../io/files/public.ts";
 import { type LocatedValue, locateValue, parseIfValid } from "../../render/locatedValues.ts";
 import { throwRenderErrorAt } from "../../render/refusals.ts";
 import type { UnitWorkspace } from "../discovery.ts";

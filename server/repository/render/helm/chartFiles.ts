@@ -4,11 +4,19 @@
  */
 import path from "node:path";
 import { memoize } from "../../../../shared/fieldpath/collections.ts";
-import { createSemaphore } from "../../../io/async/semaphore.ts";
-import { findReadRefusal, type GitSource, type ReadRefusal } from "../../../io/files/readPolicy.ts";
-import { type DirectoryEntry, getErrorCode, listFolder, readRegularFile, statPath } from "../../../io/files/regularFile.ts";
-import { decodeText } from "../../../io/files/textEncoding.ts";
-import { packTgzArchive, unpackTgzArchive } from "../../../io/remoteSources/archive.ts";
+import { createSemaphore } from "../../../io/async/public.ts";
+import {
+  type DirectoryEntry,
+  decodeText,
+  findReadRefusal,
+  type GitSource,
+  getErrorCode,
+  listFolder,
+  type ReadRefusal,
+  readRegularFile,
+  statPath,
+} from "../../../io/files/public.ts";
+import { packTgzArchive, unpackTgzArchive } from "../../../io/remoteSources/public.ts";
 import { describeReadError } from "../kustomize/inputFiles.ts";
 import { RenderError, type RenderProblem } from "../model.ts";
 import { throwRenderError, toReadProblem } from "../refusals.ts";

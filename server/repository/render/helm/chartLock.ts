@@ -1,7 +1,7 @@
 /** Reads a chart's lock file, and tells whether `helm dependency build` would accept it. */
 import { printJson } from "../../../../shared/fieldpath/json.ts";
 import { isList, isMap, listAt, stringAt, type Value, valueAt } from "../../../../shared/fieldpath/value.ts";
-import { sha256 } from "../../../io/remoteSources/fetcher.ts";
+import { sha256 } from "../../../io/remoteSources/public.ts";
 import type { ChartFiles } from "./chartFiles.ts";
 import type { ChartDependency } from "./dependencies.ts";
 import { parseChartYamlFile } from "./yaml.ts";

@@ -4,8 +4,7 @@ import { getOrCompute } from "../../../../shared/fieldpath/collections.ts";
 import type { UnknownTemplateInput } from "../../../../shared/ownership/renderFacts.ts";
 import { LRUCache } from "../../../io/caching/lruCache.ts";
 import type { DeployersHelm } from "../../../io/cluster/ports.ts";
-import { findProgramOutsideRoots } from "../../../io/files/programs/findProgram.ts";
-import { findTool, type Tool, toolPathEnvVariables } from "../../../io/files/programs/findTool.ts";
+import { findProgramOutsideRoots, findTool, type Tool, toolPathEnvVariables } from "../../../io/files/public.ts";
 import { type IsolationOptions, runIsolated, withPrivateFolder } from "../runIsolated.ts";
 
 /** The program that stands in for the usual one, or else the input that is unknown because none has the deployer's major version. */

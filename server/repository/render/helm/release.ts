@@ -1,9 +1,8 @@
 /** A release is a chart with its name, namespace and values: the arguments of `helm upgrade --install`, as plain data. */
 
 import type { HelmCapabilities } from "../../../io/cluster/ports.ts";
-import type { DeployerObject } from "../../../io/files/index/gitOps.ts";
-import type { ResolvedProjectConfig } from "../../../io/files/projectConfig.ts";
-import type { RemoteSource } from "../../../io/remoteSources/model.ts";
+import type { DeployerObject, ResolvedProjectConfig } from "../../../io/files/public.ts";
+import type { RemoteSource } from "../../../io/remoteSources/public.ts";
 import type { LocatedValue } from "../locatedValues.ts";
 import type { ChartIdentity, FileRange } from "../model.ts";
 import type { HelmChoice } from "./helmVersion.ts";

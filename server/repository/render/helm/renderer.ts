@@ -4,7 +4,7 @@ import { createHash } from "node:crypto";
 import { memoize } from "../../../../shared/fieldpath/collections.ts";
 import { hookAnnotation } from "../../../../shared/manifest/helmMetadata.ts";
 import { createLatestResultCache, LRUCache } from "../../../io/caching/lruCache.ts";
-import { sha256 } from "../../../io/remoteSources/fetcher.ts";
+import { sha256 } from "../../../io/remoteSources/public.ts";
 import { mapFieldSourcesAsWritten } from "../kustomize/sources.ts";
 import { refuseLockedFile } from "../locatedValues.ts";
 import { RenderError, type RenderedObject, type Rendering } from "../model.ts";

@@ -4,8 +4,8 @@
  */
 
 import { groupBy } from "../../../../shared/fieldpath/collections.ts";
-import { findTool } from "../../../io/files/programs/findTool.ts";
-import { packTgzArchive } from "../../../io/remoteSources/archive.ts";
+import { findTool } from "../../../io/files/public.ts";
+import { packTgzArchive } from "../../../io/remoteSources/public.ts";
 import { describeProgramFailure, type IsolationOptions, runIsolated, withPrivateFolder } from "../runIsolated.ts";
 import { createCapabilityFlags, hideUnservedApiVersions } from "./capabilities.ts";
 import { type Chart, findTemplate } from "./chart.ts";

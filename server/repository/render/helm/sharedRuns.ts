@@ -1,8 +1,8 @@
 /** Lets the base and the head of a change run Helm only once where it would get the same files and arguments. */
 import { createHash } from "node:crypto";
-import { raceAbort } from "../../../io/async/orAborted.ts";
+import { raceAbort } from "../../../io/async/public.ts";
 import { LRUCache } from "../../../io/caching/lruCache.ts";
-import { hasSucceeded, type ProgramResult } from "../../../io/files/programs/runProgram.ts";
+import { hasSucceeded, type ProgramResult } from "../../../io/files/public.ts";
 
 /** Everything that a run of Helm gets. */
 export interface HelmCommand {

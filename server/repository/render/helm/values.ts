@@ -6,7 +6,7 @@ import { printJson } from "../../../../shared/fieldpath/json.ts";
 import type { Value } from "../../../../shared/fieldpath/value.ts";
 import { withValueAtKeyPath } from "../../../../shared/manifest/setValue.ts";
 import type { StoredRelease } from "../../../io/cluster/ports.ts";
-import { pathExists } from "../../../io/files/git/repository.ts";
+import { pathExists } from "../../../io/files/public.ts";
 import { getFields, type LocatedValue, listItems, refuseLockedFile } from "../locatedValues.ts";
 import { RenderError } from "../model.ts";
 import type { Chart, ChartLoadOptions, ChartScope } from "./chart.ts";

@@ -1,6 +1,6 @@
 /** Rewrites kustomize's errors, which name the files of our copy and quote whole inputs. */
 import path from "node:path";
-import { toSlashes } from "../../../io/files/findFiles.ts";
+import { toSlashes } from "../../../io/files/public.ts";
 import { type KustomizeLayer, listTreePaths } from "./layerModel.ts";
 
 const tempFileNamePattern =

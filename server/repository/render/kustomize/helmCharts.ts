@@ -1,8 +1,7 @@
 /** Renders `helmCharts` with our own Helm renderer; kustomize gets only the objects. Counterpart in Go: `HelmChartInflationGenerator`. */
 import path from "node:path";
 import { asMap, isMap, stringAt, stringsAt, type Value, valueAt, withEntry } from "../../../../shared/fieldpath/value.ts";
-import { isWithin } from "../../../io/files/findFiles.ts";
-import { pathExists } from "../../../io/files/git/repository.ts";
+import { isWithin, pathExists } from "../../../io/files/public.ts";
 import type { Release, ValuesSource } from "../helm/release.ts";
 import type { ChartOptions } from "../helm/renderer.ts";
 import { assembleLocatedMap, getFields, type LocatedValue, listItems, locateValue, locateValueOnly } from "../locatedValues.ts";

@@ -5,12 +5,17 @@ import { getOrCompute, memoize } from "../../../../shared/fieldpath/collections.
 import { isList, isMap, type Value } from "../../../../shared/fieldpath/value.ts";
 import { splitDocuments } from "../../../../shared/manifest/documents.ts";
 import type { MapNode } from "../../../../shared/yaml/node.ts";
-import { createSemaphore } from "../../../io/async/semaphore.ts";
+import { createSemaphore } from "../../../io/async/public.ts";
 import { LRUCache } from "../../../io/caching/lruCache.ts";
-import { isWithin } from "../../../io/files/findFiles.ts";
-import { findReadRefusal } from "../../../io/files/readPolicy.ts";
-import { findStats, getErrorCode, readRegularFile, resolveRealPath } from "../../../io/files/regularFile.ts";
-import { decodeText } from "../../../io/files/textEncoding.ts";
+import {
+  decodeText,
+  findReadRefusal,
+  findStats,
+  getErrorCode,
+  isWithin,
+  readRegularFile,
+  resolveRealPath,
+} from "../../../io/files/public.ts";
 import {
   type LocatedValue,
   listFieldsAt,

@@ -2,7 +2,7 @@
 
 import path from "node:path";
 import { collectReachable } from "../../../../shared/fieldpath/collections.ts";
-import type { GitSource } from "../../../io/files/readPolicy.ts";
+import type { GitSource } from "../../../io/files/public.ts";
 import { type LocatedValue, listItems } from "../locatedValues.ts";
 
 export type KustomizationFields = ReadonlyMap<string, LocatedValue>;

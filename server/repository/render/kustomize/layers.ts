@@ -3,10 +3,7 @@
 import path from "node:path";
 import { printJson } from "../../../../shared/fieldpath/json.ts";
 import { isMap, stringAt } from "../../../../shared/fieldpath/value.ts";
-import { isWithin } from "../../../io/files/findFiles.ts";
-import { kustomizationNames } from "../../../io/files/index/kustomization.ts";
-import { isLackedByDeployer } from "../../../io/files/readPolicy.ts";
-import { statPath } from "../../../io/files/regularFile.ts";
+import { isLackedByDeployer, isWithin, kustomizationNames, statPath } from "../../../io/files/public.ts";
 import { getFields, type LocatedValue, locateGeneratedText, parseLocatedDocuments } from "../locatedValues.ts";
 import { RenderError, type RenderProblem } from "../model.ts";
 import { refusePlugin, replaceGenerator } from "./generators.ts";

@@ -6,7 +6,7 @@
 import { collectReachable, memoize } from "../../../../shared/fieldpath/collections.ts";
 import { appendToPointer } from "../../../../shared/fieldpath/jsonPointer.ts";
 import { isBlank, isList, isMap, stringAt, type Value, valueAt } from "../../../../shared/fieldpath/value.ts";
-import { formatKindAndName } from "../../../io/files/index/indexedFile.ts";
+import { formatKindAndName } from "../../../io/files/public.ts";
 import { assembleLocatedList, getFields, type LocatedValue, listItems, locateValueOnly, parseInlineDocuments } from "../locatedValues.ts";
 import type { RenderProblem } from "../model.ts";
 import { isInlinePatch } from "./kustomizationFields.ts";

@@ -1,7 +1,6 @@
 /** Resolves the remote entries of a kustomization from the download cache, so that kustomize itself never sees a remote address. */
-import { isWithin } from "../../../io/files/findFiles.ts";
-import { joinWithin } from "../../../io/files/git/repository.ts";
-import type { RemoteSource } from "../../../io/remoteSources/model.ts";
+import { isWithin, joinWithin } from "../../../io/files/public.ts";
+import type { RemoteSource } from "../../../io/remoteSources/public.ts";
 import { type LocatedValue, locateValue } from "../locatedValues.ts";
 import type { FieldSource, Rendering, RenderProblem } from "../model.ts";
 import { throwRenderErrorAt } from "../refusals.ts";

@@ -8,7 +8,7 @@ import { createHash } from "node:crypto";
 import { printJson } from "../../../../shared/fieldpath/json.ts";
 import type { Value } from "../../../../shared/fieldpath/value.ts";
 import { createLatestResultCache } from "../../../io/caching/lruCache.ts";
-import { formatKindAndName } from "../../../io/files/index/indexedFile.ts";
+import { formatKindAndName } from "../../../io/files/public.ts";
 import { createChartRenderer } from "../helm/renderer.ts";
 import { RenderError, type RenderedObject, type Rendering, type RenderProblem } from "../model.ts";
 import { addRenderOmissions, throwRenderError, toRenderProblem, withoutCertainty } from "../refusals.ts";

@@ -1,7 +1,7 @@
 /** Runs the user's `kubectl kustomize` or `kustomize` on a sanitized copy. */
 import type { Value } from "../../../../shared/fieldpath/value.ts";
 import { readDocumentsAsKubectl } from "../../../../shared/manifest/kubectlValues.ts";
-import { findTool, type ToolName, type ToolSearchOptions, toolPathEnvVariables } from "../../../io/files/programs/findTool.ts";
+import { findTool, type ToolName, type ToolSearchOptions, toolPathEnvVariables } from "../../../io/files/public.ts";
 import { describeLastStderrLine, describeProgramFailure, type IsolationOptions, runIsolated, withPrivateFolder } from "../runIsolated.ts";
 import type { KustomizeFiles } from "./copies.ts";
 import { findRootCause } from "./errorText.ts";

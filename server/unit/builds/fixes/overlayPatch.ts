@@ -15,10 +15,10 @@ import {
 } from "../../../../shared/manifest/setValue.ts";
 import { createPatchOperation } from "../../../../shared/ownership/text/kubectlCommands.ts";
 import { jsonPointerToFieldPath, listValueChildren, typeAtPath } from "../../../../shared/typed/atPath.ts";
-import { fitFieldIntoTitle } from "../../../checks/fixes/titles.ts";
-import { kustomizationNames } from "../../../io/files/index/kustomization.ts";
-import type { RenderedUnit } from "../../../repository/catalog/renderings.ts";
-import type { FieldSource, RenderedObject } from "../../../repository/render/model.ts";
+import { fitFieldIntoTitle } from "../../../checks/fixes/public.ts";
+import { kustomizationNames } from "../../../io/files/public.ts";
+import type { RenderedUnit } from "../../../repository/catalog/public.ts";
+import type { FieldSource, RenderedObject } from "../../../repository/render/public.ts";
 import type { TextsByPath } from "./leave/candidate.ts";
 import type { OverlayOrValuesEdit, RenderedObjectFix, ValueChange } from "./renderedFix.ts";
 import type { YamlLocation } from "./valuesLocation.ts";

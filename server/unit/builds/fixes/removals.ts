@@ -4,7 +4,7 @@ import { dropFields, type FieldRemovalResult } from "../../../../shared/manifest
 import { shiftEdits, type TextEdit } from "../../../../shared/manifest/model.ts";
 import type { SchemaType } from "../../../../shared/schema/model.ts";
 import { listValueChildren, typeAtPath, valueAtPath } from "../../../../shared/typed/atPath.ts";
-import { type FieldSource, findFieldSource, type RenderedObject } from "../../../repository/render/model.ts";
+import { type FieldSource, findFieldSource, type RenderedObject } from "../../../repository/render/public.ts";
 import type { OpenFile } from "../../openFiles/openFile.ts";
 import type { UnitBuild } from "../builds.ts";
 import { findObjectOrPatchInFile } from "../sourceLocations.ts";

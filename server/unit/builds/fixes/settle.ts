@@ -9,12 +9,10 @@ import { toKeyPath } from "../../../../shared/manifest/keyPaths.ts";
 import type { KeyPath } from "../../../../shared/manifest/setValue.ts";
 import { findUnsettledField, type UnsettledField } from "../../../../shared/ownership/comparison/settling.ts";
 import type { Snapshot } from "../../../../shared/ownership/snapshot.ts";
-import { addRemarkToTitle, fitFieldIntoTitle, fitTextIntoTitle } from "../../../checks/fixes/titles.ts";
-import { hasPendingEdit } from "../../../checks/rules/advice/ignoreRule.ts";
-import { findDryRunOption } from "../../../checks/rules/deployment/staysOutOfSync.ts";
-import type { RenderedUnit } from "../../../repository/catalog/renderings.ts";
-import { resolveApplyPolicy } from "../../../repository/deployers/policy.ts";
-import { findDeployer } from "../../../repository/deployers/registry.ts";
+import { addRemarkToTitle, fitFieldIntoTitle, fitTextIntoTitle } from "../../../checks/fixes/public.ts";
+import { findDryRunOption, hasPendingEdit } from "../../../checks/rules/public.ts";
+import type { RenderedUnit } from "../../../repository/catalog/public.ts";
+import { findDeployer, resolveApplyPolicy } from "../../../repository/deployers/public.ts";
 import type { TextsByPath } from "./leave/candidate.ts";
 import { addToController, setInController } from "./leave/controllerEdits.ts";
 

@@ -5,12 +5,9 @@ import { isMap, listAt, stringAt, stringsAt, valueAt } from "../../../../shared/
 import { splitDocuments } from "../../../../shared/manifest/documents.ts";
 import { findKeyPathAtOffset } from "../../../../shared/manifest/keyPaths.ts";
 import { type KeyPath, parseYamlDocumentAt, valueAtKeyPath } from "../../../../shared/manifest/setValue.ts";
-import type { RenderedUnit } from "../../../repository/catalog/renderings.ts";
-import { toControllerObject } from "../../../repository/deployers/deployer.ts";
-import { findDeployer } from "../../../repository/deployers/registry.ts";
-import type { Release, ValuesSource } from "../../../repository/render/helm/release.ts";
-import { locateValue } from "../../../repository/render/locatedValues.ts";
-import type { RenderedObject } from "../../../repository/render/model.ts";
+import type { RenderedUnit } from "../../../repository/catalog/public.ts";
+import { findDeployer, toControllerObject } from "../../../repository/deployers/public.ts";
+import { locateValue, type Release, type RenderedObject, type ValuesSource } from "../../../repository/render/public.ts";
 
 /** Where a YAML value is written: a file, a document in it, and the keys within that. */
 export interface YamlLocation {

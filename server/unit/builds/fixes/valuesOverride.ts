@@ -5,8 +5,8 @@ import { isList, isMap, type Value } from "../../../../shared/fieldpath/value.ts
 import { orderKeysLike } from "../../../../shared/manifest/neighbourStyle.ts";
 import { type KeyPath, parseYamlDocumentAt, setValueInYamlText, valueAtKeyPath } from "../../../../shared/manifest/setValue.ts";
 import { formatCount, formatShortValue } from "../../../../shared/ownership/words.ts";
-import { fitTextIntoTitle } from "../../../checks/fixes/titles.ts";
-import type { FieldSource, RenderedObject } from "../../../repository/render/model.ts";
+import { fitTextIntoTitle } from "../../../checks/fixes/public.ts";
+import type { FieldSource, RenderedObject } from "../../../repository/render/public.ts";
 import {
   doAllUsesMatchLiveValue,
   type OverlayOrValuesEdit,

@@ -2,7 +2,7 @@
 import { applyEdits, computeSpanningEdit } from "../../../../shared/manifest/applyEdits.ts";
 import { splitDocuments } from "../../../../shared/manifest/documents.ts";
 import type { Snapshot } from "../../../../shared/ownership/snapshot.ts";
-import { simulateEdits } from "../../../checks/fixes/simulate.ts";
+import { simulateEdits } from "../../../checks/fixes/public.ts";
 import type { FileAnalyzer } from "../../analysis/analysis.ts";
 import type { TextsByPath } from "../../builds/fixes/leave/candidate.ts";
 import type { LocatedObject, OpenFile } from "../../openFiles/openFile.ts";

@@ -9,10 +9,14 @@ import { type Range, shiftEdits, shiftRange } from "../../../../shared/manifest/
 import { isManualEdit } from "../../../../shared/ownership/roles.ts";
 import type { Snapshot } from "../../../../shared/ownership/snapshot.ts";
 import { formatList, formatObjectKey, formatShortFieldPath } from "../../../../shared/ownership/words.ts";
-import { keepsWritingField, mayKeepWritingField } from "../../../checks/fixes/leaveField.ts";
-import { isExportedFromCluster } from "../../../checks/fixes/unowned/candidates.ts";
-import { findUnownedFields, type UnownedField } from "../../../checks/fixes/unowned/unownedFields.ts";
-import { findFieldSource } from "../../../repository/render/model.ts";
+import {
+  findUnownedFields,
+  isExportedFromCluster,
+  keepsWritingField,
+  mayKeepWritingField,
+  type UnownedField,
+} from "../../../checks/fixes/public.ts";
+import { findFieldSource } from "../../../repository/render/public.ts";
 import type { UnitBuild } from "../../builds/builds.ts";
 import { findUnitProblem } from "../../builds/fileUnits.ts";
 import { removeFieldsFromSourceFile } from "../../builds/fixes/removals.ts";

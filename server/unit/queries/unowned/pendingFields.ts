@@ -1,7 +1,7 @@
 /** Finds, by rendering, the edits for the unowned fields that deleting a line does not leave to their owner. */
 import type { Snapshot } from "../../../../shared/ownership/snapshot.ts";
 import { formatOwnerNames } from "../../../../shared/ownership/words.ts";
-import { keepsWritingField, type OwnedField } from "../../../checks/fixes/leaveField.ts";
+import { keepsWritingField, type OwnedField } from "../../../checks/fixes/public.ts";
 import type { UnitBuild } from "../../builds/builds.ts";
 import { leaveFieldToOwner } from "../../builds/fixes/leave/leaveField.ts";
 import type { OpenFile } from "../../openFiles/openFile.ts";

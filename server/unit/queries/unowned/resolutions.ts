@@ -13,14 +13,15 @@ import { getUpToDateLiveObject, type Snapshot } from "../../../../shared/ownersh
 import { formatObjectKey, formatOwnerNames, formatShortFieldPath } from "../../../../shared/ownership/words.ts";
 import type { ResolutionRow } from "../../../../shared/protocol/fixes.ts";
 import { valueAtPath } from "../../../../shared/typed/atPath.ts";
-import { listSimulatedFixes } from "../../../checks/fixes/fixes.ts";
-import type { LiveField } from "../../../checks/fixes/keepLive/liveFields.ts";
-import { buildLiveValueEdits } from "../../../checks/fixes/keepLive/writeLiveValue.ts";
-import { mergeItems } from "../../../checks/fixes/mergeItems.ts";
-import { simulateEdits } from "../../../checks/fixes/simulate.ts";
-import { useLiveValue } from "../../../checks/fixes/useLiveValue.ts";
-import { checkSnapshot } from "../../../checks/rules/check.ts";
-import { applyConflict } from "../../../checks/rules/ownership/applyConflict.ts";
+import {
+  buildLiveValueEdits,
+  type LiveField,
+  listSimulatedFixes,
+  mergeItems,
+  simulateEdits,
+  useLiveValue,
+} from "../../../checks/fixes/public.ts";
+import { applyConflict, checkSnapshot } from "../../../checks/rules/public.ts";
 import type { FileAnalyzer } from "../../analysis/analysis.ts";
 import type { UnitBuild } from "../../builds/builds.ts";
 import { keepLiveValues } from "../../builds/fixes/keep/keepLiveValues.ts";

@@ -1,5 +1,5 @@
 /** "Remove Fields I Don't Own" for a whole plain file, overlay or release. The editor and `fix --unowned` both use this. */
-import { hasFieldSetInFile } from "../../../repository/render/model.ts";
+import { hasFieldSetInFile } from "../../../repository/render/public.ts";
 import { listObjects } from "../../analysis/fileObjects.ts";
 import type { UnitBuild } from "../../builds/builds.ts";
 import type { LocatedObject, OpenFile } from "../../openFiles/openFile.ts";

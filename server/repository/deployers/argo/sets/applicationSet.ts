@@ -14,7 +14,7 @@ import {
   type ValueMap,
   valueAt,
 } from "../../../../../shared/fieldpath/value.ts";
-import type { Repository } from "../../../../io/files/index/declarations.ts";
+import type { Repository } from "../../../../io/files/public.ts";
 import { parseFirstYamlValue } from "../../locatedFields.ts";
 import { flattenToDottedPaths, type GeneratorContext, generateParameters } from "./generators.ts";
 import { renderGoTemplate, type TemplateData } from "./goTemplate.ts";

@@ -1,7 +1,7 @@
 /** The generation of Applications by ApplicationSets. */
 
 import { stringAt } from "../../../../../shared/fieldpath/value.ts";
-import { isSameRepository } from "../../../../io/files/git/gitUrls.ts";
+import { isSameRepository } from "../../../../io/files/public.ts";
 import type { UnitGeneration } from "../../unitGeneration.ts";
 import { hasInClusterDestination, isApplicationSet } from "../cascade.ts";
 import { isRegistrySource, listSources } from "../sources/source.ts";

@@ -17,8 +17,7 @@ import {
   type Value,
   valueAt,
 } from "../../../../../shared/fieldpath/value.ts";
-import { listMissingSubmodules } from "../../../../io/files/git/partialCheckout.ts";
-import type { Repository } from "../../../../io/files/index/declarations.ts";
+import { listMissingSubmodules, type Repository } from "../../../../io/files/public.ts";
 import { parsePathGlob, parseSlashMatchingGlob } from "../../globs.ts";
 import { parseFirstYamlValue } from "../../locatedFields.ts";
 import { isDefaultBranch, looksPinned, mayBeThisRepository } from "../../sourceFolders.ts";

@@ -4,7 +4,7 @@ import path from "node:path";
 import { equalValues } from "../../../../../shared/fieldpath/compare.ts";
 import { stringAt, type Value, valueAt } from "../../../../../shared/fieldpath/value.ts";
 import type { PrunePolicy } from "../../../../../shared/ownership/applyPolicy.ts";
-import type { Repository } from "../../../../io/files/index/declarations.ts";
+import type { Repository } from "../../../../io/files/public.ts";
 import { dropZeroValues } from "../../locatedFields.ts";
 import type { UngeneratedObjects } from "../../unitGeneration.ts";
 import { findNoDeleteSyncPolicy } from "../cascade.ts";

@@ -5,7 +5,7 @@
 import { isList, isMap, listAt, stringAt, type Value, valueAt } from "../../../../../shared/fieldpath/value.ts";
 import { splitDocuments } from "../../../../../shared/manifest/documents.ts";
 import { readDocumentsAsKubectl } from "../../../../../shared/manifest/kubectlValues.ts";
-import type { DeployerSetting, Repository } from "../../../../io/files/index/declarations.ts";
+import type { DeployerSetting, Repository } from "../../../../io/files/public.ts";
 import type { DeployerBuildOptions } from "../../../render/kustomize/layerModel.ts";
 import { parseFirstYamlValue } from "../../locatedFields.ts";
 

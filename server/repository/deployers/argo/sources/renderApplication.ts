@@ -2,7 +2,7 @@
 import path from "node:path";
 import { stringAt, type Value, valueAt } from "../../../../../shared/fieldpath/value.ts";
 import { findBundledKind } from "../../../../../shared/schema/bundled.ts";
-import { formatKindNamespaceName } from "../../../../io/files/index/indexedFile.ts";
+import { formatKindNamespaceName } from "../../../../io/files/public.ts";
 import type { LocatedValue } from "../../../render/locatedValues.ts";
 import type { RenderedObject, Rendering, RenderProblem } from "../../../render/model.ts";
 import { addRenderOmissions, throwFailureAt, throwRenderErrorAt, toRenderProblem, withoutCertainty } from "../../../render/refusals.ts";

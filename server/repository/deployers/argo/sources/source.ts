@@ -2,7 +2,7 @@
 
 import path from "node:path";
 import { isMap, listAt, stringAt, type Value, valueAt } from "../../../../../shared/fieldpath/value.ts";
-import { isVersionRange, normalizeVersion } from "../../../../io/remoteSources/versionRanges.ts";
+import { isVersionRange, normalizeVersion } from "../../../../io/remoteSources/public.ts";
 import type { LocatedValue } from "../../../render/locatedValues.ts";
 import { readVersionField } from "../../../render/refusals.ts";
 import type { SourceFolder, UnitWorkspace } from "../../discovery.ts";

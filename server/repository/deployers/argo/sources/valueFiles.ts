@@ -1,10 +1,7 @@
 /** Resolves `helm.valueFiles`. Counterpart in Go: `getResolvedValueFiles` of the repo-server. */
 import path from "node:path";
 import { stringAt, stringsAt, type Value, valueAt } from "../../../../../shared/fieldpath/value.ts";
-import { toSlashes } from "../../../../io/files/findFiles.ts";
-import { isSameRepository } from "../../../../io/files/git/gitUrls.ts";
-import { joinWithin } from "../../../../io/files/git/repository.ts";
-import type { Repository } from "../../../../io/files/index/declarations.ts";
+import { isSameRepository, joinWithin, type Repository, toSlashes } from "../../../../io/files/public.ts";
 import type { ValuesSource } from "../../../render/helm/release.ts";
 import { attachTemplateLocations, type LocatedValue } from "../../../render/locatedValues.ts";
 import { createRenderProblemAt, throwFailureAt } from "../../../render/refusals.ts";

@@ -4,8 +4,7 @@ import { hookAnnotation as helmHookAnnotation } from "../../../../../shared/mani
 import { describeHelmOrArgoHook } from "../../../../../shared/ownership/deployers.ts";
 import type { FindingStatement } from "../../../../../shared/ownership/finding.ts";
 import { formatObjectKey } from "../../../../../shared/ownership/words.ts";
-import { describeDataLostByDeletion } from "../../../../checks/rules/advice/dataLoss.ts";
-import { existingHook } from "../../../../checks/rules/deployment/helmRelease.ts";
+import { describeDataLostByDeletion, existingHook } from "../../../../checks/rules/public.ts";
 import type { HookRun } from "../../preflight.ts";
 import type { ApplyStep } from "../../unitRun.ts";
 import { splitOptions } from "./syncOptions.ts";

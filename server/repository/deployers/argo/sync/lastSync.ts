@@ -5,7 +5,7 @@ import { equalValues } from "../../../../../shared/fieldpath/compare.ts";
 import { isList, isMap, listAt, stringAt, stringsAt, type Value, valueAt, withEntry } from "../../../../../shared/fieldpath/value.ts";
 import { removeSelectedFields } from "../../../../../shared/ownership/comparison/normalize.ts";
 import type { FieldSelector } from "../../../../../shared/ownership/fieldSelector.ts";
-import type { GitOpsObject } from "../../../../io/files/index/gitOps.ts";
+import type { GitOpsObject } from "../../../../io/files/public.ts";
 import type { LastSyncFacts, UnitHistory } from "../../deployer.ts";
 import { maxFieldSelectors, parseJqPath, parseJsonPointer } from "../../fieldSelectors.ts";
 import { parsePathGlob } from "../../globs.ts";

@@ -4,7 +4,7 @@ import { stringAt, valueAt } from "../../../../../shared/fieldpath/value.ts";
 import { describeHelmOrArgoHook } from "../../../../../shared/ownership/deployers.ts";
 import { formatList, formatObjectKey } from "../../../../../shared/ownership/words.ts";
 import { getGroupKind } from "../../../../../shared/schema/kindNames.ts";
-import { staysOutOfSync } from "../../../../checks/rules/deployment/staysOutOfSync.ts";
+import { staysOutOfSync } from "../../../../checks/rules/public.ts";
 import type { ObjectKey } from "../../../../io/cluster/ports.ts";
 import { type DeployerConfig, describeController, isSameTrackingOwner, type UnitDecision } from "../../deployer.ts";
 import { indexObjectKeys } from "../../inventory.ts";

@@ -9,9 +9,9 @@ import { toKeyPath } from "../../../../../shared/manifest/keyPaths.ts";
 import { type KeyPath, setValueInYamlText } from "../../../../../shared/manifest/setValue.ts";
 import { capitalize } from "../../../../../shared/ownership/words.ts";
 import type { SchemaType } from "../../../../../shared/schema/model.ts";
-import type { LiveField } from "../../../../checks/fixes/keepLive/liveFields.ts";
-import type { RenderedUnit } from "../../../../repository/catalog/renderings.ts";
-import type { RenderedObject, ValuesProbe } from "../../../../repository/render/model.ts";
+import type { LiveField } from "../../../../checks/fixes/public.ts";
+import type { RenderedUnit } from "../../../../repository/catalog/public.ts";
+import type { RenderedObject, ValuesProbe } from "../../../../repository/render/public.ts";
 import { type OverlayOrValuesEdit, stripPrefixAndSuffix } from "../renderedFix.ts";
 import { locateReleaseValues } from "../valuesLocation.ts";
 

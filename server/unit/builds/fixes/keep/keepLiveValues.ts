@@ -12,10 +12,9 @@ import { getUpToDateLiveObject, type Snapshot } from "../../../../../shared/owne
 import { formatList, formatShortFieldPath } from "../../../../../shared/ownership/words.ts";
 import { deducedType } from "../../../../../shared/schema/deduced.ts";
 import { valueAtPath } from "../../../../../shared/typed/atPath.ts";
-import type { LiveField } from "../../../../checks/fixes/keepLive/liveFields.ts";
-import { hasLiveValue, withLiveValue } from "../../../../checks/fixes/keepLive/writeLiveValue.ts";
-import type { RenderedUnit } from "../../../../repository/catalog/renderings.ts";
-import { hasFieldSetInFile, type RenderedObject } from "../../../../repository/render/model.ts";
+import { hasLiveValue, type LiveField, withLiveValue } from "../../../../checks/fixes/public.ts";
+import type { RenderedUnit } from "../../../../repository/catalog/public.ts";
+import { hasFieldSetInFile, type RenderedObject } from "../../../../repository/render/public.ts";
 import type { FileAnalyzer } from "../../../analysis/analysis.ts";
 import type { OpenFile } from "../../../openFiles/openFile.ts";
 import type { UnitBuild } from "../../builds.ts";

@@ -2,9 +2,9 @@
 import type { FieldPath } from "../../../../../shared/fieldpath/pathElement.ts";
 import type { KeyPath } from "../../../../../shared/manifest/setValue.ts";
 import type { Snapshot } from "../../../../../shared/ownership/snapshot.ts";
-import type { RenderedUnit } from "../../../../repository/catalog/renderings.ts";
-import type { ListAddition } from "../../../../repository/deployers/fieldHandover.ts";
-import type { FieldSource, RenderedObject } from "../../../../repository/render/model.ts";
+import type { RenderedUnit } from "../../../../repository/catalog/public.ts";
+import type { ListAddition } from "../../../../repository/deployers/public.ts";
+import type { FieldSource, RenderedObject } from "../../../../repository/render/public.ts";
 
 export type TextsByPath = ReadonlyMap<string, string>;
 

@@ -5,9 +5,8 @@ import { endOfLine, findNextLineStart, startOfLine } from "../../../../../shared
 import type { Range } from "../../../../../shared/manifest/model.ts";
 import { setValueInYamlText } from "../../../../../shared/manifest/setValue.ts";
 import { detectNewline } from "../../../../../shared/manifest/writeValues.ts";
-import { isWithin } from "../../../../io/files/findFiles.ts";
-import type { Release } from "../../../../repository/render/helm/release.ts";
-import type { ChartSwitch } from "../../../../repository/render/model.ts";
+import { isWithin } from "../../../../io/files/public.ts";
+import type { ChartSwitch, Release } from "../../../../repository/render/public.ts";
 import { locateReleaseValues, type YamlLocation } from "../valuesLocation.ts";
 import { type CandidateEdit, editFile, listLeaveTitles, type RenderedField, type TextsByPath } from "./candidate.ts";
 

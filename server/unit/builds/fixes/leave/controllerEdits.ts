@@ -4,10 +4,9 @@ import { equalValues } from "../../../../../shared/fieldpath/compare.ts";
 import { isList, stringAt, type Value } from "../../../../../shared/fieldpath/value.ts";
 import { splitDocuments } from "../../../../../shared/manifest/documents.ts";
 import { type KeyPath, parseYamlDocumentAt, setValueInYamlText, valueAtKeyPath } from "../../../../../shared/manifest/setValue.ts";
-import { hasPendingEdit } from "../../../../checks/rules/advice/ignoreRule.ts";
-import type { RenderedUnit } from "../../../../repository/catalog/renderings.ts";
-import type { FieldHandover, ListAddition } from "../../../../repository/deployers/fieldHandover.ts";
-import { findDeployer } from "../../../../repository/deployers/registry.ts";
+import { hasPendingEdit } from "../../../../checks/rules/public.ts";
+import type { RenderedUnit } from "../../../../repository/catalog/public.ts";
+import { type FieldHandover, findDeployer, type ListAddition } from "../../../../repository/deployers/public.ts";
 import { type CandidateEdit, editFile, listLeaveTitles, type RenderedField, type TextsByPath } from "./candidate.ts";
 
 export function findFieldHandover({ unit: { deployer }, object, keys, snapshot, path: fieldPath }: RenderedField): FieldHandover {

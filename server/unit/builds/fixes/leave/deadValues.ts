@@ -6,8 +6,8 @@
 import { isCollection, type Value } from "../../../../../shared/fieldpath/value.ts";
 import { findKeyPathAtOffset, removeValueFromYamlText } from "../../../../../shared/manifest/keyPaths.ts";
 import { parseYamlDocumentAt, setValueInYamlText, valueAtKeyPath } from "../../../../../shared/manifest/setValue.ts";
-import { isWithin } from "../../../../io/files/findFiles.ts";
-import type { GivenValue } from "../../../../repository/render/model.ts";
+import { isWithin } from "../../../../io/files/public.ts";
+import type { GivenValue } from "../../../../repository/render/public.ts";
 import type { YamlLocation } from "../valuesLocation.ts";
 import { editFile, type RenderedField, type TextsByPath } from "./candidate.ts";
 

@@ -9,19 +9,20 @@ import { formatCount, formatOwnerNames } from "../../../../../shared/ownership/w
 import { compareLiveValueWithDefault } from "../../../../../shared/ownership/writes/defaults.ts";
 import { isRequiredField } from "../../../../../shared/ownership/writes/withoutField.ts";
 import {
+  breaksObjectCreation,
   findResetPrevention,
+  fitTextIntoTitle,
   getInitialReplicas,
   keepsLiveValue,
   listSameFields,
+  maxTitleLength,
   needsIgnoreRule,
   type OwnedField,
   withoutManifestFields,
-} from "../../../../checks/fixes/leaveField.ts";
-import { breaksObjectCreation } from "../../../../checks/fixes/simulate.ts";
-import { fitTextIntoTitle, maxTitleLength } from "../../../../checks/fixes/titles.ts";
-import { isTightenedAfterInstall, isWebhookFailurePolicy } from "../../../../checks/rules/advice/installOnly.ts";
-import type { RenderedUnit } from "../../../../repository/catalog/renderings.ts";
-import type { Rendering } from "../../../../repository/render/model.ts";
+} from "../../../../checks/fixes/public.ts";
+import { isTightenedAfterInstall, isWebhookFailurePolicy } from "../../../../checks/rules/public.ts";
+import type { RenderedUnit } from "../../../../repository/catalog/public.ts";
+import type { Rendering } from "../../../../repository/render/public.ts";
 import type { TextsByPath } from "./candidate.ts";
 import { type FoundEdit, type SearchResult, searchLeavingEdit } from "./search.ts";
 

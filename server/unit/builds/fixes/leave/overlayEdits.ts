@@ -5,7 +5,7 @@ import { listAt, stringAt } from "../../../../../shared/fieldpath/value.ts";
 import { findKeyPathAtOffset, removeValueFromYamlText, toKeyPath } from "../../../../../shared/manifest/keyPaths.ts";
 import { parseYamlDocumentAt, setValueInYamlText } from "../../../../../shared/manifest/setValue.ts";
 import { withoutFields } from "../../../../../shared/ownership/predict.ts";
-import { createRemovalPatch, toPatchTarget } from "../../../../repository/deployers/fieldHandover.ts";
+import { createRemovalPatch, toPatchTarget } from "../../../../repository/deployers/public.ts";
 import { findOverlayDocument, formatShortOverlayName, writeOverlayPatch } from "../overlayPatch.ts";
 import { type CandidateEdit, editFile, type RenderedField, type TextsByPath } from "./candidate.ts";
 

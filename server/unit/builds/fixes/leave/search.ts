@@ -11,11 +11,11 @@ import { predictObjectAfterApply } from "../../../../../shared/ownership/fields/
 import { withoutFields } from "../../../../../shared/ownership/predict.ts";
 import type { Snapshot } from "../../../../../shared/ownership/snapshot.ts";
 import { formatShortFieldPath } from "../../../../../shared/ownership/words.ts";
-import { keepsLiveValue } from "../../../../checks/fixes/leaveField.ts";
-import { isWebhookFailurePolicy } from "../../../../checks/rules/advice/installOnly.ts";
-import type { RenderedUnit } from "../../../../repository/catalog/renderings.ts";
-import { resolveApplyPolicy } from "../../../../repository/deployers/policy.ts";
-import { findFieldSource, type RenderedObject } from "../../../../repository/render/model.ts";
+import { keepsLiveValue } from "../../../../checks/fixes/public.ts";
+import { isWebhookFailurePolicy } from "../../../../checks/rules/public.ts";
+import type { RenderedUnit } from "../../../../repository/catalog/public.ts";
+import { resolveApplyPolicy } from "../../../../repository/deployers/public.ts";
+import { findFieldSource, type RenderedObject } from "../../../../repository/render/public.ts";
 import type { CandidateEdit, RenderedField, TextsByPath } from "./candidate.ts";
 import { listInstallOnlyEdits, listTemplateEdits, listValueEdits, listValueRemovals } from "./chartEdits.ts";
 import { addToController, findFieldHandover, hasAdditions, listControllerEdits } from "./controllerEdits.ts";

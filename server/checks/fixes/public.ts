@@ -1,0 +1,29 @@
+/** What other groups may use of this folder: the quick fixes of one object, and their simulation. */
+
+export { exportFixLink, removeServerSetFields } from "./cleanExport.ts";
+export { addDrawbackToTitle, compareByDrawback } from "./drawbacks.ts";
+export { dropField } from "./dropField.ts";
+export type { FindingToFix, Fix, OfferedFix, SavedFile } from "./fix.ts";
+export { fixAll } from "./fixAll.ts";
+export { listHoverLinkFixes, listSimulatedFixes } from "./fixes.ts";
+export { findFlippingField } from "./flippingField.ts";
+export { keepHandEdit } from "./keepHandEdit.ts";
+export { type LiveField, listKeepableHandEdits, type OmittedField, selectLiveFields } from "./keepLive/liveFields.ts";
+export { buildLiveValueEdits, hasLiveValue, withLiveValue } from "./keepLive/writeLiveValue.ts";
+export {
+  findResetPrevention,
+  getInitialReplicas,
+  keepsLiveValue,
+  keepsWritingField,
+  listSameFields,
+  mayKeepWritingField,
+  needsIgnoreRule,
+  type OwnedField,
+  withoutManifestFields,
+} from "./leaveField.ts";
+export { mergeItems } from "./mergeItems.ts";
+export { breaksObjectCreation, causesNewError, simulateEdits } from "./simulate.ts";
+export { addRemarkToTitle, fitFieldIntoTitle, fitTextIntoTitle, maxTitleLength } from "./titles.ts";
+export { isExportedFromCluster } from "./unowned/candidates.ts";
+export { describeWhatNewClusterLacks, findUnownedFields, type UnownedField } from "./unowned/unownedFields.ts";
+export { useLiveValue } from "./useLiveValue.ts";

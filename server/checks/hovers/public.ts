@@ -1,0 +1,5 @@
+/** What other groups may use of this folder: the words for a field's owners. */
+
+export { buildHover, buildLiveObjectHover, type Hover, type HoverAction } from "./hover.ts";
+export type { HoverRequest } from "./hoverLines.ts";
+export { describeLineOwners } from "./ownerNote.ts";

@@ -1,0 +1,14 @@
+/** What other groups may use of this folder: objects, owners and diffs as text. */
+
+export { describeApplier, describeApplierOfObject } from "./applierText.ts";
+export { composeDiff } from "./diffDocuments.ts";
+export { buildWriteDiff, describeChangedFields, explainWrite, type WriteExplanation } from "./explainWrite.ts";
+export { extractManifestOfManager, listExtractableManagers } from "./extractManifest.ts";
+export { listFieldOwners, type OwnedField, toStoredEntries } from "./fieldOwners.ts";
+export { limitInformationFindings } from "./foldFindings.ts";
+export { escapeInvisibleCharacters } from "./invisible.ts";
+export { isTooLargeToPrint, type LiveObjectWithSchema, printLiveObjectWithOwners, replaceMaskedSecretValues } from "./liveObject.ts";
+export { escapeMarkdown } from "./markdown.ts";
+export { buildMigrationDiff, describeMigrationEffects } from "./migration.ts";
+export { type ObjectBeforeAndAfter, type PrintedObjectYaml, printBeforeAndAfter } from "./stateDiff.ts";
+export { describeDryRunVerification } from "./verificationText.ts";

@@ -1,0 +1,72 @@
+/** What other groups may use of this folder: running the rules, the rules that other stages report, and their shared advice. */
+
+export { adviseApplyingChartCrds } from "./advice/charts.ts";
+export { adviseIgnoringDrift, adviseLeavingToController } from "./advice/controllers.ts";
+export { describeDataLostByDeletion } from "./advice/dataLoss.ts";
+export { adviseForce, adviseOnManualEdit, describeForceDamage, findForceDamage, isInjectedValue } from "./advice/force.ts";
+export { adviseOnIgnoreRule, hasPendingEdit } from "./advice/ignoreRule.ts";
+export { isTightenedAfterInstall, isWebhookFailurePolicy } from "./advice/installOnly.ts";
+export { advisePlatformOptOut, isPlatformManager } from "./advice/platforms.ts";
+export { isSecretData, separateSecretInstruction } from "./advice/secrets.ts";
+export { checkSnapshot, createFindingUnlessSuppressed, doesAnyRuleReportFailure } from "./check.ts";
+export { findCommandHarm, findMigrationHarm } from "./commands/harm.ts";
+export { isLiveObjectEffect, simulateCommand } from "./commands/simulateCommand.ts";
+export { applyFails } from "./deployment/applyFails.ts";
+export { buildFails } from "./deployment/buildFails.ts";
+export { deferredApply } from "./deployment/deferredApply.ts";
+export { deployerOption } from "./deployment/deployerOption.ts";
+export {
+  dropsValues,
+  existingHook,
+  refusedFlag,
+  releaseBlocked,
+  releaseTooLarge,
+  removedApi,
+  skippedCrds,
+} from "./deployment/helmRelease.ts";
+export { ignoredEdit, listIgnoredEdits } from "./deployment/ignoredEdit.ts";
+export { invalidValues } from "./deployment/invalidValues.ts";
+export { projectRefuses } from "./deployment/projectRefuses.ts";
+export { brokenReference, consequenceByUser, describeTarget, predecessorCollision } from "./deployment/references.ts";
+export { releaseOwnership } from "./deployment/releaseOwnership.ts";
+export { listRefusedRedefinitions, sameObjectTwice } from "./deployment/sameObjectTwice.ts";
+export { describeDoublyAppliedObject, sharedObject } from "./deployment/sharedObject.ts";
+export { findDryRunOption, staysOutOfSync } from "./deployment/staysOutOfSync.ts";
+export { findUndeployedReason, undeployedFile } from "./deployment/undeployedFile.ts";
+export { unmatchedIgnoreRule } from "./deployment/unmatchedIgnoreRule.ts";
+export { unusedFile } from "./deployment/unusedFile.ts";
+export { unusedValue } from "./deployment/unusedValue.ts";
+export { duplicateItem } from "./lists/duplicateItem.ts";
+export { missingMergeKey } from "./lists/missingMergeKey.ts";
+export { replacesList } from "./lists/replacesList.ts";
+export { adviseSafeResolution, applyConflict, describeConflict, getForceOptionUnlessAutoscaled } from "./ownership/applyConflict.ts";
+export { controlledObject } from "./ownership/controlledObject.ts";
+export { editedByHand } from "./ownership/editedByHand.ts";
+export { takesOver } from "./ownership/takesOver.ts";
+export { unreadableOwners } from "./ownership/unreadableOwners.ts";
+export { losesClaims } from "./removals/losesClaims.ts";
+export { recreatesObject } from "./removals/recreatesObject.ts";
+export { reinstallsRelease } from "./removals/reinstallsRelease.ts";
+export { removesField } from "./removals/removesField.ts";
+export {
+  compareByDataLoss,
+  deletionLosesData,
+  describePrunedObjects,
+  explainPrunedObject,
+  removesObject,
+} from "./removals/removesObject.ts";
+export { isAnonymous, isRetirable, planRetirement } from "./retirement/planRetirement.ts";
+export { allManagers, composeRetireCommand, describeRetirement, maxCommandLength } from "./retirement/retirementText.ts";
+export type { UnitRule } from "./rule.ts";
+export { hasIgnoreComment } from "./suppression.ts";
+export { generateName } from "./validity/generateName.ts";
+export { deletedJobCondition } from "./validity/immutableField.ts";
+export { invalidField } from "./validity/invalidField.ts";
+export { namespaceMissing } from "./validity/namespaces.ts";
+export { nullValue } from "./validity/nullValue.ts";
+export { podResources, podSecurity } from "./validity/podAdmission.ts";
+export { serverWarning } from "./validity/serverWarning.ts";
+export { yamlProblem } from "./validity/textProblems.ts";
+export { unknownField } from "./validity/unknownField.ts";
+export { unknownKind } from "./validity/unknownKind.ts";
+export { wrongType } from "./validity/wrongType.ts";

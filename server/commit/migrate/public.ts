@@ -1,0 +1,15 @@
+/** What other groups may use of this folder: planning a migration or a retirement, and its commands. */
+
+export { writeUndoScript } from "./commands.ts";
+export {
+  describeMigrationVerdict,
+  describeUncheckedInputs,
+  describeUndo,
+  formatMigrationPlan,
+  hasMigrationProblem,
+  type MigrationPlan,
+  mergeMigrationPlans,
+  planMigration,
+} from "./plan.ts";
+export { formatRetirements, planObjectRetirement, type RetiredObject } from "./retirements.ts";
+export { writeScript } from "./scripts.ts";

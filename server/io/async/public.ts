@@ -1,0 +1,6 @@
+/** What other groups may use of this folder: limits on concurrency, retries and cancellation. */
+
+export { computeBackoffMs } from "./backoff.ts";
+export { mapConcurrently } from "./mapConcurrently.ts";
+export { raceAbort, waitAtMost } from "./orAborted.ts";
+export { createSemaphore } from "./semaphore.ts";

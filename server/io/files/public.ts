@@ -1,0 +1,89 @@
+/** What other groups may use of this folder: bounded reads, Git revisions, programs and the repository index. */
+
+export { parseChartReference } from "./configuredReleases.ts";
+export { couldBeDeploymentInput, hasDeploymentInputName, hasDocumentationName } from "./deploymentInputs.ts";
+export { rememberDiskReads } from "./diskMemo.ts";
+export { createWorkspaceFiles, type FileRole, type WorkspaceFiles, type WorkspaceFilesOptions } from "./files.ts";
+export {
+  countLevelsToCommonFolder,
+  findMatchingFiles,
+  findRepositoryRoot,
+  getDisplayName,
+  isWithin,
+  listFolderAndAncestors,
+  toSlashes,
+} from "./findFiles.ts";
+export { findBaseOfRepository, listCommittedFiles } from "./git/changeBase.ts";
+export { findLocalGit } from "./git/git.ts";
+export { readCommittedTexts } from "./git/gitHistory.ts";
+export { hasSameRepositoryName, isSameRepository } from "./git/gitUrls.ts";
+export { createIgnoreLookup } from "./git/ignoredFiles.ts";
+export { listMissingSubmodules, listSubmodules, mayBeMissingOnlyHere } from "./git/partialCheckout.ts";
+export { joinWithin, pathExists, readTextWithin } from "./git/repository.ts";
+export { listChangedNames, openRevision, type Revision, type UnreadableFile } from "./git/revision.ts";
+export { type AppliedFolder, findChartDeclarations } from "./index/appliedFolders.ts";
+export {
+  type CrdWithFile,
+  createWorkspaceCrdIndex,
+  findKindInCrds,
+  isCrd,
+  listCrdsLazily,
+  namespacePattern,
+  parseCrds,
+} from "./index/customKinds.ts";
+export type {
+  ApplyDeclaration,
+  ApplyDeclarationReader,
+  DeclaredApply,
+  DeclaredSource,
+  DeployerSetting,
+  Repository,
+} from "./index/declarations.ts";
+export type { CommitView, DeployerObject, GitOpsObject } from "./index/gitOps.ts";
+export {
+  findIndexedObjects,
+  formatKindAndName,
+  formatKindNamespaceName,
+  type IndexedObject,
+  searchObjectNames,
+} from "./index/indexedFile.ts";
+export type { InnerOverlay } from "./index/innerOverlays.ts";
+export { kustomizationNames } from "./index/kustomization.ts";
+export { expandableClassKind, generatedSourceKind } from "./index/providedNames.ts";
+export { listDeclaredPaths, type RepositoryIndex } from "./index/repositoryIndex.ts";
+export type { UnindexedPath } from "./index/unindexedPaths.ts";
+export { isInputName, manifestExtensions } from "./inputNames.ts";
+export { type Mount, toMountPath, toWorkingTreePath } from "./mounts.ts";
+export { findProgramOutsideRoots, removeWorkspaceFromPath } from "./programs/findProgram.ts";
+export { findTool, type Tool, type ToolName, type ToolSearchOptions, toolPathEnvVariables } from "./programs/findTool.ts";
+export { createFailedStartResult, hasSucceeded, type ProgramOptions, type ProgramResult, runProgram } from "./programs/runProgram.ts";
+export { type ConfiguredRelease, createProjectConfigs, projectConfigName, type ResolvedProjectConfig } from "./projectConfig.ts";
+export {
+  confineReads,
+  findConfinedRoot,
+  findInputRefusal,
+  findReadRefusal,
+  type GitSource,
+  isLackedByDeployer,
+  type ReadRefusal,
+  type ReadScope,
+} from "./readPolicy.ts";
+export { readStream } from "./readStream.ts";
+export {
+  allowBlockingReads,
+  allowsBlocking,
+  type DirectoryEntry,
+  findStats,
+  getErrorCode,
+  limitExceededCode,
+  listFolder,
+  pathExistsSync,
+  readRegularFile,
+  readTextFile,
+  resolveRealPath,
+  statPath,
+} from "./regularFile.ts";
+export { decodeReleaseSecret, findNewestRevision, releaseStatuses } from "./releaseSecret.ts";
+export type { SavedLiveObject } from "./savedObjects.ts";
+export { withTemporaryFolder, writeFiles } from "./temporaryFolder.ts";
+export { decodeText, encodeLikeOriginal } from "./textEncoding.ts";

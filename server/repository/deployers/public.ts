@@ -1,0 +1,93 @@
+/** What other groups may use of this folder: apply units, and what their tools decide. */
+
+export { createGeneratorStatus, listTrackingMetadata, storesRelease, type TrackingMetadata } from "./appliedState.ts";
+export { type ApplySequence, createHelmSequence, type SequenceStep } from "./applySequence.ts";
+export {
+  type ApplyUnit,
+  createFilesUnit,
+  getRepositoryRelativeName,
+  locateFileStart,
+  type NotCheckedReason,
+  type ReleaseRequest,
+  type SourceLocation,
+} from "./applyUnit.ts";
+export {
+  belongsToOtherCluster,
+  findTrackingController,
+  getControllerKey,
+  isSameDeployerConfig,
+  isTrackedBy,
+  joinSourcePaths,
+  listNamesakeAncestors,
+  readDeployerConfig,
+  readLiveController,
+} from "./deployedBy.ts";
+export {
+  type ControllerObject,
+  type Deployer,
+  type DeployerConfig,
+  describeController,
+  isOwnedBy,
+  isSameTrackingOwner,
+  type LastHelmRelease,
+  startsNothing,
+  type TrackingOwner,
+  toControllerObject,
+  type UnitDecision,
+  type UnitHistory,
+  type UnitOrdering,
+  type UnitRun,
+} from "./deployer.ts";
+export { adviseOnOtherCluster, type Destination, type OtherCluster, type Placement } from "./destination.ts";
+export { createRemovalPatch, type FieldHandover, type ListAddition, toPatchTarget } from "./fieldHandover.ts";
+export { parseSlashMatchingGlob } from "./globs.ts";
+export { findLastHelmApplyMethod, helmCliDeployer } from "./helm/command.ts";
+export { createReleaseUnit, findChartFile } from "./helm/discovery.ts";
+export { type RunningHook, readRunningHook } from "./helm/hooks.ts";
+export { helmfileDiscovery } from "./helmfile/discovery.ts";
+export { findDeployersHelm } from "./helmMajor.ts";
+export {
+  diffInventory,
+  getIdentityWithoutHash,
+  type InventoryDiff,
+  indexObjectKeys,
+  type NoLongerRenderedObject,
+  type RenderedObjectKey,
+} from "./inventory.ts";
+export { fieldAt, itemsAt, parseLocatedObjects } from "./locatedFields.ts";
+export { getObjectId, getVersionedId, type ObjectId, type VersionedId } from "./objectId.ts";
+export {
+  findLabelledHelmRelease,
+  findOtherTrackingUnit,
+  isStillUpgrading,
+  listTrackingUnits,
+  nameUnit,
+  type TrackingUnit,
+} from "./otherUnit.ts";
+export { adjustApplierForDeployer, findUnitApplier, resolveApplyPolicy, resolvePrunedObjects } from "./policy.ts";
+export type { HookRun, LiveReleaseObject, SkippedCrd } from "./preflight.ts";
+export {
+  deployers,
+  disablesSubstitution,
+  findCascadingDeletion,
+  findDeployer,
+  findDeployerOfApplier,
+  findDestination,
+  findGeneration,
+  findInputHandling,
+  findMigrationAdvice,
+  findReleaseStorageNamespace,
+  getSettingsObjectKeys,
+  hasCascadingDeletion,
+  isGenerator,
+  isProjectKind,
+  listValueSources,
+  reinstallingKinds,
+  unitDiscoveries,
+} from "./registry.ts";
+export { hasKustomization } from "./sourceFolders.ts";
+export { getToolProfile, isSyncHook } from "./tools.ts";
+export type { UnitGeneration } from "./unitGeneration.ts";
+export type { UnitFindingDraft } from "./unitRuleFinding.ts";
+export { type ApplyStep, type ComparisonFacts, type Fate, isChange, stopByFailure, type UnitSteps } from "./unitRun.ts";
+export { leaveUnstarted } from "./unstartedUnit.ts";

@@ -1,0 +1,37 @@
+/** What other groups may use of this folder: renderings with their sources, and Helm releases. */
+
+export { createDisablingValueFinder, type DisablingChartValue } from "./helm/disablingValue.ts";
+export { plansHooks } from "./helm/hooks.ts";
+export { type LookupRequest, unservedApiAnswer } from "./helm/lookups.ts";
+export { installsCrds, type Release, type UpgradeFlags, type ValuesSource } from "./helm/release.ts";
+export { createSharedHelmRuns } from "./helm/sharedRuns.ts";
+export { startsWithKeys, unknownValuePlaceholder } from "./helm/values.ts";
+export { createSharedKustomizeOutputs } from "./kustomize/sharedOutputs.ts";
+export {
+  getFields,
+  type LocatedValue,
+  listItems,
+  locateValue,
+  locateWholeFile,
+  parseDocumentsIfValid,
+  parseIfValid,
+  parseLocatedDocuments,
+  type ValueLocation,
+} from "./locatedValues.ts";
+export {
+  type CertainFailure,
+  type ChartSwitch,
+  type FieldSource,
+  findFieldSource,
+  type GivenValue,
+  gapCauseByRefusalCode,
+  hasFieldSetInFile,
+  type RenderedObject,
+  type Rendering,
+  type RenderProblem,
+  type RequiredObject,
+  type ValuesProbe,
+} from "./model.ts";
+export { addRenderOmissions, describeUnexpectedError, withoutCertainty } from "./refusals.ts";
+export type { RenderContext } from "./renderer.ts";
+export { applyEditToRendering, mapRangeThroughEdit } from "./typing.ts";

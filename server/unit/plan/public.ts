@@ -1,0 +1,61 @@
+/** What other groups may use of this folder: assembling, summarizing and wording plans. */
+
+export { describeDataLoss, findDataLoss, findRestatedLosses, getSubject, isCertainLoss, losesData } from "./dataLoss.ts";
+export { isCertainFailure, isDeferred, isUncertain, markUnknown } from "./fate.ts";
+export { foldProblems } from "./foldProblems.ts";
+export { assemblePlan } from "./fragment.ts";
+export { createFindingAt, createObjectFinding, markRefused, withFinding } from "./linkedObjects.ts";
+export { type FindingOccurrence, listFindingsForEditor, listOccurrences } from "./listedFindings.ts";
+export {
+  describeFileChange,
+  describeOpenChanges,
+  describeUnappliedChange,
+  selectListedFiles,
+  selectUncountedFiles,
+} from "./openChanges.ts";
+export { describeOtherClusters, isForOtherCluster, setAside } from "./otherCluster.ts";
+export { createUnrenderedGap, planRenderProblems } from "./planBuild.ts";
+export { estimatedRemovalsNote } from "./planFile.ts";
+export { identifyAcrossRevisions, markPreexisting, mayBePreexisting, splitPreexisting } from "./preexisting.ts";
+export { redactSecrets } from "./redactSource.ts";
+export { redactForCodeFrames } from "./redactValues.ts";
+export { isDecidedByComparison, runUnit } from "./runUnit.ts";
+export { applyScope, describeOutOfScope, listOutOfScope } from "./scope.ts";
+export { createDuplicateCreationCheck } from "./sharedCreations.ts";
+export { explainSkippedFileRole, formatNotChecked, listSkippedDocuments } from "./skipping.ts";
+export { addSourceTexts, createSourceTexts } from "./sourceTexts.ts";
+export {
+  type ActionCounts,
+  actionLabels,
+  countActions,
+  describeDeferredChanges,
+  formatActionCounts,
+  getStoredKey,
+  isUnitFailure,
+  listFindings,
+  listReasonsNotChecked,
+  listSentObjects,
+  listSkippedInputs,
+  rankByUrgency,
+  type SentObject,
+  summarize,
+  willUnitFail,
+} from "./summary.ts";
+export { toPlan } from "./toPlan.ts";
+export { getReferentId, satisfies } from "./unitLinks.ts";
+export {
+  appendVerdict,
+  applierQuestion,
+  describeObjectVerdict,
+  describeSummary,
+  describeUnexpectedVerdict,
+  describeUnit,
+  explainUncheckedObject,
+  getPlaceName,
+  getUnitName,
+  groupUnitsByVerdict,
+  listVerdictLines,
+  needsApplierChoice,
+  prefixUnitName,
+} from "./verdicts.ts";
+export { getViewFindingId, getViewObjectId, makeIdsUnique, toFileLocation, toLineRange, toUri } from "./viewIds.ts";

@@ -1,0 +1,14 @@
+/** What other groups may use of this folder: the answers and fixes that need a whole unit. */
+
+export { isRenderedPosition, noObjectHereMessage, type QueryContext } from "./context.ts";
+export { maxExportLength } from "./exportFix.ts";
+export { findFixAll, listFixesInScope, listQuickFixes } from "./fixes.ts";
+export { listLeaveLinks } from "./leaveFields.ts";
+export { buildLiveObjectDocument, explainNoLiveObject, previewMigration } from "./liveDocuments.ts";
+export { buildLiveObjectResponse } from "./liveObjectText.ts";
+export { outlineFileUnits, type PlannedFileUnit, planOpenFile } from "./plans.ts";
+export { listShownFindings } from "./shownFindings.ts";
+export { getUnownedFields } from "./unowned.ts";
+export { createFailedDryRunReport } from "./verifications.ts";
+export { parseRequestBody } from "./writes.ts";
+export { listWrittenLinks, type WrittenLink } from "./writtenLinks.ts";
