@@ -9,8 +9,6 @@ import {
   DidChangeWorkspaceFoldersNotification,
   type DocumentDiagnosticReport,
   DocumentDiagnosticReportKind,
-  FileChangeType,
-  type FileEvent,
   type Hover,
   MarkupKind,
   type WorkspaceFolder,
@@ -47,16 +45,10 @@ import type { Session } from "../session/model.ts";
 import type { ClientAbilities } from "./abilities.ts";
 import { handleCodeActions } from "./codeActions.ts";
 import { createEditorResultPublisher } from "./display.ts";
-import {
-  listWorkspaceRoots,
-  readSettings,
-  requestSettings,
-  shareSettingsAcrossFolders,
-  toFilePath,
-  toFilePaths,
-} from "./editorSettings.ts";
+import { listWorkspaceRoots, readSettings, requestSettings, shareSettingsAcrossFolders, toFilePath } from "./editorSettings.ts";
 import { handleExplanations } from "./explain.ts";
 import { getStore, handleRequest, type LspHandlerContext, notifyClient, requestFailed, toAbortSignal } from "./feature.ts";
+import { listWatchedFiles, readFileEvents } from "./fileEvents.ts";
 import { formatHoverLinks } from "./hoverLinks.ts";
 import { createConnectionLog } from "./log.ts";
 import { handleNavigation } from "./navigation.ts";
@@ -252,16 +244,17 @@ export function registerHandlers(
   handleNotification(visibleDocumentsNotification, (session, { uris }) => session.setVisible(uris));
 
   // Workspace and configuration changes.
-  connection.onDidChangeWatchedFiles(({ changes }) =>
-    enqueue((session) => {
-      const files = toFilePaths(changes.map(({ uri }) => uri));
-      const mayBeFolder = ({ type, uri }: FileEvent): boolean =>
-        type === FileChangeType.Deleted && !/\.\w+$|\/(?:\.git|node_modules)\//.test(uri);
-      session.filesChanged(changes.some(mayBeFolder) ? undefined : files);
-      // The session takes a deleted folder for a change of any file, and is told of no path.
-      if (changes.some(mayBeFolder)) getStore(session).check.onDiskChange(files);
-    }),
-  );
+  connection.onDidChangeWatchedFiles(async ({ changes }) => {
+    const { files, mayHaveDeletedFolder, newFolders } = readFileEvents(changes);
+    if (files.length > 0)
+      enqueue((session) => {
+        session.filesChanged(mayHaveDeletedFolder ? undefined : files);
+        // The session takes a deleted folder for a change of any file, and is told of no path.
+        if (mayHaveDeletedFolder) getStore(session).check.onDiskChange(files);
+      });
+    const newFiles = await listWatchedFiles(newFolders, listWorkspaceRoots(folders));
+    if (newFiles.length > 0) enqueue((session) => session.filesChanged(newFiles));
+  });
   const pullSettings = async () => (client.supportsConfiguration ? requestSettings(connection, folders, log) : undefined);
   connection.onDidChangeConfiguration(({ settings }) =>
     enqueue(async (session) => {

@@ -3,14 +3,7 @@
  * queued in order.
  */
 
-import {
-  type Connection,
-  DidChangeWatchedFilesNotification,
-  type InitializeResult,
-  TextDocumentSyncKind,
-  WatchKind,
-  type WorkspaceFolder,
-} from "vscode-languageserver";
+import { type Connection, type InitializeResult, TextDocumentSyncKind, type WorkspaceFolder } from "vscode-languageserver";
 import { fetchHostNotAllowedNotification } from "../../../shared/messages.ts";
 import type { Cluster, Log } from "../../io/cluster/ports.ts";
 import { formatStackWithoutMessage } from "../../io/process/safeStack.ts";
@@ -24,6 +17,7 @@ import {
   shareSettingsAcrossFolders,
   type WindowAndFolderSettings,
 } from "./editorSettings.ts";
+import { watchFiles } from "./fileEvents.ts";
 import { registerHandlers } from "./handlers.ts";
 import { createConnectionLog } from "./log.ts";
 import { codeActionKinds } from "./protocol.ts";
@@ -125,31 +119,4 @@ function requestInitialSettings(
     void settingsPromise.finally(() => clearTimeout(timer));
   });
   return Promise.race([settingsPromise, timeout]);
-}
-
-/** The files that results are usually made from. Watching all files would rescan the workspace for each build output and log line. */
-export const watchedGlobs: readonly string[] = [
-  "**/*.{yaml,yml,json}",
-  "**/{Kustomization,.sourceignore}",
-  // Charts and helmfile
-  "**/*.{tpl,gotmpl,tgz}",
-  "**/templates/_*",
-  "**/{.helmignore,Chart.lock,requirements.lock,helmfile*.lock}",
-  // The inputs of ConfigMap and Secret generators
-  "**/*.{env,properties,conf,cfg,ini,toml}",
-  "**/.env*",
-];
-
-/** A commit, a fetch or a branch switch moves the base of the user's changes. */
-const gitStateGlobs = ["**/.git/{HEAD,packed-refs}", "**/.git/refs/{heads,remotes}/**"];
-
-function watchFiles(connection: Connection, log: Log): void {
-  const watchers = [
-    ...[...watchedGlobs, ...gitStateGlobs].map((globPattern) => ({ globPattern })),
-    // For a folder that is deleted or renamed, editors report none of its files.
-    { globPattern: "**/*", kind: WatchKind.Delete },
-  ];
-  connection.client.register(DidChangeWatchedFilesNotification.type, { watchers }).catch((error: unknown) => {
-    log("warn", `Changes of files on disk are not noticed. ${formatStackWithoutMessage(error)}`);
-  });
 }

@@ -2,6 +2,7 @@
 import { globSync, readFileSync } from "node:fs";
 import path from "node:path";
 import { describe, expect, test } from "vitest";
+import { FileChangeType } from "vscode-languageserver";
 import { type ApplyPreview, previewApplyRequest } from "../../../../shared/protocol/preview.ts";
 import { changesStatusUri } from "../../../../shared/protocol/units.ts";
 import { claim } from "../../../support/argoCommit.ts";
@@ -163,6 +164,14 @@ test("a deleted folder that no deployer of the repository applies is listed with
   expect(await viewWith("Not checked")).toContain(
     "settings.yaml (deleted; loses ConfigMap shop/db · whether the objects of db are deleted",
   );
+});
+
+test("the files of a new folder are planned, although the editor reports only the folder", async () => {
+  const { write, notify, viewWith } = await start();
+  await viewWith("No changes");
+  write("db/prod/settings.yaml", printObjects(configMap("db")));
+  await notify("db", FileChangeType.Created);
+  expect(await viewWith("shop/db")).toContain("ConfigMap");
 });
 
 test("a change that is out of scope is still a change", async () => {

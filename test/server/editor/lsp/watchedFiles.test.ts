@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { watchedGlobs } from "../../../../server/editor/lsp/serve.ts";
+import { watchedGlobs } from "../../../../server/editor/lsp/fileEvents.ts";
 import { parseGlob } from "../../../../shared/manifest/glob.ts";
 
 const isWatched = (name: string): boolean => watchedGlobs.some((glob) => parseGlob(glob).test(`/work/${name}`));
