@@ -16,7 +16,7 @@ test.for(readdirSync(folder))("%s", async (name, { expect }) => {
   const example = readFileSync(file, "utf8");
   const sections = readSections(example);
   const project = createHelmProject(sharedServer(), "helm4");
-  const namespace = sections[0]?.options[0];
+  const { namespace } = project;
   await project.kubectl(`create namespace ${namespace}`);
   project.write("chart/Chart.yaml", "apiVersion: v2\nname: web\nversion: 1.0.0\n");
   for (const { name: kind, options, lines } of sections) {
@@ -25,9 +25,9 @@ test.for(readdirSync(folder))("%s", async (name, { expect }) => {
     if (kind === "do" || kind === "given")
       await project.runCommand(`set -e\n${text.replace(/\b(?:helm|kubectl)(?= )/g, `$& -n ${namespace}`)}`);
   }
-  const line = sections.at(-1)?.options.slice(1).join(" ");
-  const { stdout } = await project.printReport(`${line} -n ${namespace}`);
-  const report = stdout.replaceAll(project.root, "/repo");
+  const line = sections.at(-1)?.options.slice(1).join(" ") ?? "";
+  const { stdout } = await project.printReport(line);
+  const report = stdout.replaceAll(project.root, "/repo").replaceAll(namespace, "shop");
   expect(report).toContain(`[${path.basename(name, ".txt")}]`);
   await expect(example.replace(/(^\/\/- run [^\n]*\n).*/ms, (_, command) => command + report)).toMatchFileSnapshot(file);
 });
