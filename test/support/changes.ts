@@ -14,7 +14,7 @@ import { startWire, type WireOptions } from "./wire.ts";
 export interface EditedRepository extends Omit<Repository, "root"> {
   readonly editor: LspClient;
   uriOf(name: string): string;
-  notify(name: string): Promise<void>;
+  notify(name: string, type?: FileChangeType): Promise<void>;
   open(name: string): Promise<void>;
   /** Edits a file without saving it. */
   type(name: string, from: string, to: string): Promise<void>;

@@ -178,7 +178,8 @@ export const run: () => Promise<void> = suite({
     await pictures("check");
     await press("Escape");
     await hides(dialog, "Send a dry run to admin?");
-    assert.deepEqual([await dryRuns(), await lenses()], [0, [conflict]]);
+    await eventually("the lens", async () => assert.deepEqual(await lenses(), [conflict]));
+    assert.equal(await dryRuns(), 0);
   },
 
   "a confirmed dry run shows its result in place with no second prompt; a click reopens it, and an edit resets it": async () => {
