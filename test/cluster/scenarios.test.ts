@@ -22,10 +22,18 @@ import { spellings } from "./scenarios/spellings.ts";
 import { sharedServer } from "./sharedServer.ts";
 import { at } from "./valueAt.ts";
 
-const scenarios = sampleInShortRun("scenarios", [...deployments, ...otherKinds, ...customResources, ...spellings], 5);
+const allScenarios = [...deployments, ...otherKinds, ...customResources, ...spellings];
+// Few findings promise that a value stays. Their scenarios are always played, since a sample could miss them all.
+const scenarios = [
+  ...allScenarios.filter(({ expected }) => "promisesValue" in expected),
+  ...sampleInShortRun(
+    "scenarios",
+    allScenarios.filter(({ expected }) => !("promisesValue" in expected)),
+    5,
+  ),
+];
 const cluster = sharedServer();
 let editor: LspClient;
-let promisesTried = 0;
 beforeAll(async () => {
   // Before the editor's first query: it caches discovery for five seconds, and a fast machine reaches the next kind sooner.
   for (const definition of new Set(scenarios.flatMap(({ definitions = [] }) => definitions))) await define(cluster, definition);
@@ -123,10 +131,12 @@ describe.each(scenarios)("$title", (scenario) => {
 
     expect(await kubectlApply(cluster, fixed, manager)).toMatchObject({ code: 0 });
     const [live, applied] = [before ?? "", (await readLive(cluster, text)) ?? ""];
-    for (const { path, diagnostic } of shown.conflicts) {
+    const promises = shown.conflicts.flatMap(({ path, diagnostic }) => {
       const [, stays] = /Remove the line to keep (.+)$/.exec(String(diagnostic.message)) ?? [];
-      if (stays === undefined) continue;
-      promisesTried++;
+      return stays === undefined ? [] : [{ path, stays }];
+    });
+    if (expected.promisesValue) expect(promises).not.toEqual([]);
+    for (const { path, stays } of promises) {
       const steps = path.replaceAll('"', "").match(/[^.[\]]+/g) ?? [];
       expect(JSON.stringify(at(JSON.parse(applied), steps))).toBe(stays);
     }
@@ -134,10 +144,6 @@ describe.each(scenarios)("$title", (scenario) => {
     // kubectl converts the client-side apply's entry into one of the new applier.
     expect(after).toEqual(expected.migrates ? {} : othersFields(live, manager, applied));
   });
-});
-
-test("at least one finding's promise that a value stays was verified", () => {
-  expect(promisesTried).toBeGreaterThan(0);
 });
 
 /** An object without its managedFields, which the verdict does not cover. */

@@ -10,7 +10,7 @@ export const deployments: readonly Scenario[] = [
     ],
     manifest: deployment("replicas", { spec: "replicas: 3" }),
     manager: "ci",
-    expected: { answer: "conflict", paths: [".spec.replicas"] },
+    expected: { answer: "conflict", paths: [".spec.replicas"], promisesValue: true },
   },
   {
     title: "replicas equal to the autoscaler's are co-owned",

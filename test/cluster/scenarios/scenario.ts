@@ -41,5 +41,7 @@ export interface Scenario {
         readonly paths: readonly string[];
         /** kubectl converts the client-side apply's entry into one of our manager, so an omitted field is deleted. */
         readonly migrates?: true;
+        /** A finding must say which value stays if its line is removed. */
+        readonly promisesValue?: true;
       };
 }
