@@ -53,6 +53,13 @@ export interface ManagerClassification extends KnownManager {
 }
 
 export function classifyManager(context: RoleContext, entry: ManagerEntry): ManagerClassification {
+  return getClassifier(context)(entry);
+}
+
+/** Memoized, because every finding, fix and hover asks about each of an object's entries. */
+const getClassifier = memoize((context: RoleContext) => memoize((entry: ManagerEntry) => computeClassification(context, entry)));
+
+function computeClassification(context: RoleContext, entry: ManagerEntry): ManagerClassification {
   const { applier, names } = context;
   const habits = findKnownManager(entry) ?? unknownHabits;
   if (applier !== undefined && isEntryOfApplier({ applier, names }, entry)) return { ...habits, role: "own" };

@@ -1,5 +1,6 @@
 /** The menu of the status bar item. */
 
+import { groupBy } from "../../../shared/fieldpath/collections.ts";
 import { createLineIndex } from "../../../shared/manifest/lineIndex.ts";
 import type { ApplierChoice, ApplierMenuRow, ClusterMenuRow, NamespaceMenuRow, StatusMenu } from "../../../shared/messages.ts";
 import { composeShortHeadline } from "../../../shared/ownership/finding.ts";
@@ -165,8 +166,7 @@ function listApplierChoices(live: Snapshot["live"]): ApplierMenuRow["choices"] {
     { manager: "kubectl", applyWith: "server-side", text: "server-side as kubectl", detail: "kubectl apply --server-side" },
     { manager: "kubectl-client-side-apply", applyWith: "client-side", text: "client-side by kubectl", detail: "kubectl apply" },
   ];
-  const choices = [...liveManagerChoices, ...kubectlChoices];
-  return choices.filter((choice, index) => choices.findIndex(({ text }) => text === choice.text) === index);
+  return [...groupBy([...liveManagerChoices, ...kubectlChoices], ({ text }) => text).values()].map(([first]) => first);
 }
 
 function findKubeContext(live: LiveStatus | undefined): Pick<ClusterMenuRow, "context"> {
