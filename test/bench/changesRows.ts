@@ -11,7 +11,7 @@ import { startLspClient } from "../support/lspClient.ts";
 import { percentile, type Row, readFlags } from "./figures.ts";
 import { type Bench, ratioRow } from "./plans.ts";
 
-const editCount = 100;
+const editCount = 300;
 /** How long the user reads a file before the first edit. */
 const readingMs = 5_000;
 const idleMs = 30_000;
@@ -113,8 +113,8 @@ export async function changesRows(bench: Bench, file: string, tagPattern: RegExp
     {
       name: `the server's memory after ${editCount} edits / after 50`,
       figures: { ours: megabytes, baseline: earlyMegabytes, ratio: megabytes / earlyMegabytes },
-      target: "≤ 400 MB, ratio ≤ 1.1",
-      ok: megabytes <= 400 && megabytes <= 1.1 * earlyMegabytes,
+      target: "≤ 350 MB, ratio ≤ 1.1",
+      ok: megabytes <= 350 && megabytes <= 1.1 * earlyMegabytes,
     },
     {
       name: "% of a core while idle",

@@ -3,7 +3,7 @@
 import { execFileSync, spawn, spawnSync } from "node:child_process";
 import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { join, resolve } from "node:path";
 import { pathToFileURL } from "node:url";
 import {
   type Diagnostic,
@@ -14,15 +14,20 @@ import {
 } from "vscode-languageserver/node";
 import { getServerEnvironment, serverNodeFlags } from "../../shared/messages.ts";
 import { type LspClient, startLspClient } from "../support/lspClient.ts";
-import { percentile, type Row, sampled } from "./figures.ts";
+import { percentile, type Row, readFlags, sampled } from "./figures.ts";
 import { deployment } from "./inputs.ts";
+import { ratioRow } from "./plans.ts";
 import { builtPrograms } from "./render.ts";
 import { refreshViews, requestPreview } from "./views.ts";
 
 const warmUp = 100;
 const samples = 400;
 const longEdits = 30;
+const startCount = 21;
 const root = join(import.meta.dirname, "..", "..");
+const { baseline: baselineBundle } = readFlags();
+/** Our language server, and the one that it is compared with. */
+const bundles = [join(root, "dist", "server.cjs"), ...(baselineBundle === undefined ? [] : [resolve(baselineBundle)])];
 const workspace = mkdtempSync(join(tmpdir(), "field-ownership-bench-"));
 process.once("exit", () => rmSync(workspace, { recursive: true }));
 cpSync(join(root, "examples"), workspace, { recursive: true });
@@ -36,9 +41,8 @@ interface Server {
   readonly spawnedAt: number;
 }
 
-async function startServer(env: NodeJS.ProcessEnv = process.env): Promise<Server> {
+async function startServer(bundle: string, env: NodeJS.ProcessEnv = process.env): Promise<Server> {
   const spawnedAt = performance.now();
-  const bundle = join(root, "dist", "server.cjs");
   const child = spawn(process.execPath, [...serverNodeFlags, bundle, "--stdio"], {
     stdio: ["pipe", "pipe", "inherit"],
     env: { ...env, ...getServerEnvironment(bundle) },
@@ -50,83 +54,113 @@ async function startServer(env: NodeJS.ProcessEnv = process.env): Promise<Server
   return { client, pid: child.pid ?? 0, initialized: performance.now() - spawnedAt, spawnedAt };
 }
 
+/** Measures with each in turn, so that a slow moment hits all alike. Returns the samples of each. */
+async function takeTurns<Subject, Sample>(
+  subjects: readonly Subject[],
+  count: number,
+  measure: (subject: Subject) => Promise<Sample>,
+): Promise<readonly (readonly Sample[])[]> {
+  const turns = subjects.map((subject) => ({ subject, samples: [] as Sample[] }));
+  for (let round = 0; round < count; round++)
+    for (const { subject, samples } of round % 2 === 0 ? turns : turns.toReversed()) samples.push(await measure(subject));
+  return turns.map(({ samples }) => samples);
+}
+
+/** The row of our times, and with `--baseline` that of the ratio of the medians. */
+function compareTimes(
+  name: string,
+  [ours = [], baseline]: readonly (readonly number[])[],
+  limits: Parameters<typeof sampled>[3],
+  maxRatio = 1.05,
+): readonly Row[] {
+  const row = sampled(name, ours, "ms", limits);
+  return baseline === undefined
+    ? [row]
+    : [row, ratioRow("the same / with --baseline", percentile(ours, 0.5), percentile(baseline, 0.5), maxRatio)];
+}
+
+function pickTimes<Key extends string>(
+  runs: readonly (readonly Readonly<Record<Key, number>>[])[],
+  key: Key,
+): readonly (readonly number[])[] {
+  return runs.map((samples) => samples.map((sample) => sample[key]));
+}
+
+async function openInEachServer(file: string, text?: string): Promise<readonly (Server & { readonly document: OpenDocument })[]> {
+  return Promise.all(
+    bundles.map(async (bundle) => {
+      const server = await startServer(bundle);
+      return { ...server, document: await openDocument(server.client, file, text) };
+    }),
+  );
+}
+
 export async function starts(): Promise<readonly Row[]> {
-  const initialized: number[] = [];
-  const first: number[] = [];
-  for (let run = 0; run < 9; run++) {
-    const server = await startServer();
-    initialized.push(server.initialized);
-    const document = await openDocument(server.client, manifest);
-    await document.untilFindings();
-    first.push(performance.now() - server.spawnedAt);
-    await server.client.stop();
-  }
+  const runs = await takeTurns(bundles, startCount, async (bundle) => {
+    const { client, initialized, spawnedAt } = await startServer(bundle);
+    await (await openDocument(client, manifest)).untilFindings();
+    const first = performance.now() - spawnedAt;
+    await client.stop();
+    return { initialized, first };
+  });
   return [
-    sampled("initialize answered after spawn", initialized, "ms", { p50: 250 }),
-    sampled("first diagnostics after spawn", first, "ms", { p50: 400 }),
+    ...compareTimes("initialize answered after spawn", pickTimes(runs, "initialized"), { p50: 250 }),
+    ...compareTimes("first diagnostics after spawn", pickTimes(runs, "first"), { p50: 400 }),
   ];
 }
 
 export async function smallFile(): Promise<readonly Row[]> {
-  const { client } = await startServer();
-  const document = await openDocument(client, manifest);
-  await document.untilFindings();
-  const diagnostics: number[] = [];
-  const hover: number[] = [];
-  for (let key = 0; key < warmUp + samples; key++) {
-    diagnostics.push(await timed(() => document.diagnosticsAfterKeystroke()));
-    hover.push(await timed(() => document.hoverAfterKeystroke()));
-  }
-  await client.stop();
-  const lines = document.text.split("\n").length - 1;
+  const editors = await openInEachServer(manifest);
+  for (const { document } of editors) await document.untilFindings();
+  const runs = await takeTurns(editors, warmUp + samples, async ({ document }) => ({
+    diagnostics: await timed(() => document.diagnosticsAfterKeystroke()),
+    hover: await timed(() => document.hoverAfterKeystroke()),
+  }));
+  for (const { client } of editors) await client.stop();
+  const warmRuns = runs.map((times) => times.slice(warmUp));
+  const lines = readFileSync(manifest, "utf8").split("\n").length - 1;
   const limits = { p50: 3, p95: 8 };
   return [
-    sampled(`diagnostics after a keystroke, file of ${lines} lines with live object`, diagnostics.slice(warmUp), "ms", limits),
-    sampled("hover after a keystroke, same file", hover.slice(warmUp), "ms", limits),
+    ...compareTimes(`diagnostics after a keystroke, file of ${lines} lines with live object`, pickTimes(warmRuns, "diagnostics"), limits),
+    ...compareTimes("hover after a keystroke, same file", pickTimes(warmRuns, "hover"), limits),
   ];
 }
 
 export async function longFile(): Promise<readonly Row[]> {
-  const { client, pid } = await startServer();
-  const document = await openDocument(client, join(workspace, "shop", "long.yaml"), longText());
-  await document.diagnostics();
-  const times: number[] = [];
-  for (let key = 0; key < longEdits; key++) times.push(await timed(() => document.diagnosticsAfterKeystroke()));
-  const memory = residentMiB(pid);
-  await client.stop();
+  const editors = await openInEachServer(join(workspace, "shop", "long.yaml"), longText());
+  for (const { document } of editors) await document.diagnostics();
+  const times = await takeTurns(editors, longEdits, ({ document }) => timed(() => document.diagnosticsAfterKeystroke()));
+  const memory = editors.slice(0, 1).map(({ pid }) => residentMiB(pid));
+  for (const { client } of editors) await client.stop();
   return [
-    sampled("diagnostics after a keystroke in the last of 2,500 documents, 50,000 lines", times, "ms", { p95: 20 }),
-    sampled(`memory of the server after ${longEdits} such keystrokes`, [memory], "MiB", { p50: 250 }),
+    ...compareTimes("diagnostics after a keystroke in the last of 2,500 documents, 50,000 lines", times, { p95: 20 }),
+    sampled(`memory of the server after ${longEdits} such keystrokes`, memory, "MiB", { p50: 250 }),
   ];
 }
 
 /** The preview's first answer includes loading its code. The views are refreshed as in a pause between keystrokes. */
 export async function previewAndViews(): Promise<readonly Row[]> {
-  const opening: number[] = [];
-  for (let run = 0; run < 9; run++) {
-    const { client } = await startServer();
+  const opening = await takeTurns(bundles, startCount, async (bundle) => {
+    const { client } = await startServer(bundle);
     await (await openDocument(client, manifest)).untilFindings();
-    opening.push(await timed(() => requestPreview(client, pathToFileURL(manifest).href)));
+    const time = await timed(() => requestPreview(client, pathToFileURL(manifest).href));
     await client.stop();
-  }
+    return time;
+  });
   const file = join(workspace, "shop", "long.yaml");
-  const text = `${longText()}---\n${readFileSync(manifest, "utf8")}`;
-  const { client } = await startServer();
-  const document = await openDocument(client, file, text);
-  await document.untilFindings();
-  const [without, withViews, refreshes]: [number[], number[], number[]] = [[], [], []];
-  const keystroke = (): Promise<number> => timed(() => document.diagnosticsAfterKeystroke());
-  for (let key = 0; key < 2 * longEdits; key++) without.push(await keystroke());
-  for (let key = 0; key < longEdits; key++) {
-    refreshes.push(await timed(() => refreshViews(client, pathToFileURL(file).href, 50_000)));
-    withViews.push(await keystroke());
-  }
-  await client.stop();
-  const ratio = percentile(withViews, 0.5) / percentile(without.slice(longEdits), 0.5);
+  const editors = await openInEachServer(file, `${longText()}---\n${readFileSync(manifest, "utf8")}`);
+  for (const { document } of editors) await document.untilFindings();
+  const [without = []] = await takeTurns(editors, 2 * longEdits, ({ document }) => timed(() => document.diagnosticsAfterKeystroke()));
+  const withViews = await takeTurns(editors, longEdits, async ({ client, document }) => ({
+    refresh: await timed(() => refreshViews(client, pathToFileURL(file).href, 50_000)),
+    keystroke: await timed(() => document.diagnosticsAfterKeystroke()),
+  }));
+  for (const { client } of editors) await client.stop();
+  const ratio = percentile(pickTimes(withViews, "keystroke")[0] ?? [], 0.5) / percentile(without.slice(longEdits), 0.5);
   return [
-    sampled("first preview once the live object is known", opening, "ms", { p50: 150 }),
+    ...compareTimes("first preview once the live object is known", opening, { p50: 150 }, 0.8),
     sampled("keystroke in 50,000 lines with owners, preview and view on, beside all off", [ratio], "times", { p50: 1.5 }),
-    sampled("refreshing all three there once typing pauses", refreshes, "ms", { p50: 300 }),
+    ...compareTimes("refreshing all three there once typing pauses", pickTimes(withViews, "refresh"), { p50: 300 }),
   ];
 }
 
@@ -151,19 +185,21 @@ export async function overlay(): Promise<readonly Row[]> {
     spec: { replicas: 5 },
   };
   writeFileSync(join(workspace, "live", "web-50.yaml"), JSON.stringify(live));
-  const [first, keys]: [number[], number[]] = [[], []];
-  for (let run = 0; run < 9; run++) {
-    const { client } = await startServer({ ...process.env, PATH: programs });
+  const runs = await takeTurns(bundles, 9, async (bundle) => {
+    const { client } = await startServer(bundle, { ...process.env, PATH: programs });
     const start = performance.now();
     const document = await openDocument(client, join(base, "web-50.yaml"), `# field-manager: ci\n${deployment("web-50")}`);
     await document.untilFindings();
-    first.push(performance.now() - start);
+    const first = performance.now() - start;
+    const keys: number[] = [];
     for (let key = 0; key < 30; key++) keys.push(await timed(() => document.diagnosticsAfterKeystroke()));
     await client.stop();
-  }
+    return { first, keys };
+  });
+  const keyTimes = runs.map((samples) => samples.flatMap(({ keys }) => keys));
   return [
-    sampled("first finding in a base of 100 files whose overlay patches them", first, "ms", { p50: 600 }),
-    sampled("diagnostics after a keystroke there", keys, "ms", { p50: 10 }),
+    ...compareTimes("first finding in a base of 100 files whose overlay patches them", pickTimes(runs, "first"), { p50: 600 }),
+    ...compareTimes("diagnostics after a keystroke there", keyTimes, { p50: 10 }),
   ];
 }
 
@@ -196,7 +232,6 @@ function checkFiles(count: number): { readonly seconds: number; readonly mebibyt
 }
 
 interface OpenDocument {
-  readonly text: string;
   diagnostics(): Promise<readonly Diagnostic[]>;
   untilFindings(): Promise<unknown>;
   /** Changes the last `replicas` to a new value, so that no cached answer fits, and asks at once, as an editor does. */
@@ -219,7 +254,6 @@ async function openDocument(client: LspClient, file: string, text: string = read
     void client.connection.sendNotification(DidChangeTextDocumentNotification.type, { textDocument: { uri, version }, contentChanges });
   };
   return {
-    text,
     diagnostics: () => client.diagnostics(uri),
     untilFindings: () =>
       client.until(
