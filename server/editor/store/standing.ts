@@ -1,5 +1,5 @@
 /**
- * Decides which plan stands for an object, and whether it is current. No other module compares the three sources:
+ * Decides which plan stands for an object, and whether it is current. Nothing outside the store compares the three sources:
  *
  * - The plan of the user's changes stands for the units that they affect.
  * - Check Workspace stands for another unit while it is current, if an open file cannot have the whole answer.

@@ -2,7 +2,7 @@
 import { type Range, rangesTouch } from "../../../../shared/manifest/model.ts";
 import { listOccurrences } from "../../../unit/plan/public.ts";
 import type { FileFix, Plan } from "../../../unit/types/public.ts";
-import { toShownFinding } from "./findings.ts";
+import { toShownFinding } from "../../store/standingFindings.ts";
 import { listLossFixes } from "./lossFixes.ts";
 
 /** `plans` must be current. `ownFixes` are those of the open file, which follow only the fixes of a loss and are not repeated. */

@@ -15,7 +15,7 @@ import type {
   Plan,
   PlanFinding,
 } from "../../../unit/types/public.ts";
-import { toShownFinding } from "./findings.ts";
+import { toShownFinding } from "../../store/standingFindings.ts";
 
 /** Each step parses its file, and the editor asks for fixes whenever the cursor moves. */
 const maxSteps = 40;

@@ -1,11 +1,11 @@
 /** Combines an open file's own findings, which are ready at once, with those of the plans of the commit that stand for it. */
 
-import { groupBy, memoize } from "../../../../shared/fieldpath/collections.ts";
-import { computeSpanningEdit } from "../../../../shared/manifest/applyEdits.ts";
-import { type Range, rangesTouch, shiftRange } from "../../../../shared/manifest/model.ts";
-import type { Finding } from "../../../../shared/ownership/finding.ts";
-import { hasIgnoreComment, removesObject, serverWarning, undeployedFile, unusedFile } from "../../../checks/rules/public.ts";
-import { getObjectId } from "../../../repository/deployers/public.ts";
+import { groupBy, memoize } from "../../../shared/fieldpath/collections.ts";
+import { computeSpanningEdit } from "../../../shared/manifest/applyEdits.ts";
+import { type Range, rangesTouch, shiftRange } from "../../../shared/manifest/model.ts";
+import type { Finding } from "../../../shared/ownership/finding.ts";
+import { hasIgnoreComment, removesObject, serverWarning, undeployedFile, unusedFile } from "../../checks/rules/public.ts";
+import { getObjectId } from "../../repository/deployers/public.ts";
 import {
   foldProblems,
   getViewFindingId,
@@ -13,9 +13,9 @@ import {
   listFindingsForEditor,
   listOccurrences,
   toUri,
-} from "../../../unit/plan/public.ts";
-import type { FileFinding, Plan, PlanFinding } from "../../../unit/types/public.ts";
-import { decidesObject, listPlansOfFile } from "../../store/standing.ts";
+} from "../../unit/plan/public.ts";
+import type { FileFinding, Plan, PlanFinding } from "../../unit/types/public.ts";
+import { decidesObject, listPlansOfFile } from "./standing.ts";
 
 /** How the plan revises the findings of a text. */
 export interface FindingRevision {
