@@ -5,7 +5,7 @@ import type { ObjectKey } from "../../io/cluster/ports.ts";
 import { formatKindAndName, generatedSourceKind, kustomizationNames, type RepositoryIndex } from "../../io/files/public.ts";
 import type { ApplyUnit } from "../deployers/applyUnit.ts";
 import { fieldAt, itemsAt } from "../deployers/locatedFields.ts";
-import { disablesSubstitution, findDeployer } from "../deployers/registry.ts";
+import { findDeployer } from "../deployers/registry.ts";
 import { type LocatedValue, locateValue } from "../render/locatedValues.ts";
 import type { Rendering, RequiredObject } from "../render/model.ts";
 import type { RenderedUnit } from "./renderings.ts";
@@ -25,8 +25,9 @@ export function listRequiredObjects(
   { ancestors, index, finder }: ProviderSources,
 ): readonly RequiredObject[] {
   const controller = unit.deployer;
+  const deployer = findDeployer({ controller });
   // A deployer reads its variables only when it substitutes in an object.
-  if (controller === undefined || objects.every(({ value }) => disablesSubstitution(value))) return [];
+  if (controller === undefined || objects.every(({ value }) => deployer?.inputs?.disablesSubstitution(value))) return [];
   const appliers = listAppliers(unit, finder);
 
   const isBuiltByAncestor = ({ kind, name, namespace }: ObjectKey): boolean =>
@@ -44,7 +45,7 @@ export function listRequiredObjects(
       return user.id !== unit.id && user.deployer !== undefined && sharesApplier;
     });
 
-  return (findDeployer({ controller })?.listRequiredObjects?.(controller) ?? []).flatMap(({ key, listKeys, index: position }) => {
+  return (deployer?.listRequiredObjects?.(controller) ?? []).flatMap(({ key, listKeys, index: position }) => {
     if (isBuiltByAncestor(key)) return [];
     const [manifests, generators] = [
       index.findFilesWithObject(key.kind, key.name),
@@ -57,8 +58,8 @@ export function listRequiredObjects(
     const doubt = candidate === undefined ? incomplete && `${incomplete.name} creates it` : `${path.basename(candidate)} is applied first`;
     const reference = itemsAt(object, ...listKeys)[position] ?? object;
     const { file, value: range } = locateValue(fieldAt(reference, "name") ?? reference);
-    const pruners = [...appliers.values()].flatMap(({ deployer }) =>
-      deployer && valueAt(deployer.value, "spec", "prune") === true ? { name: deployer.name, namespace: deployer.namespace } : [],
+    const pruners = [...appliers.values()].flatMap(({ deployer: pruner }) =>
+      pruner && valueAt(pruner.value, "spec", "prune") === true ? { name: pruner.name, namespace: pruner.namespace } : [],
     );
     return { key, file, range, doubt, pruners: incomplete ? [] : pruners };
   });
