@@ -2,8 +2,10 @@ import { equalValues } from "../../../shared/fieldpath/compare.ts";
 import { findNotationDifferences } from "../../../shared/ownership/compareValues.ts";
 import { mergeWithLiveValue } from "../../../shared/ownership/mergeBase.ts";
 import { findContestedField } from "../../../shared/ownership/predict.ts";
+import type { Snapshot } from "../../../shared/ownership/snapshot.ts";
 import { compareCollections } from "../../../shared/ownership/text/changeText.ts";
 import { formatCount, formatList } from "../../../shared/ownership/words.ts";
+import { getForceOption } from "../rules/advice/tool.ts";
 import type { FixProvider } from "./fix.ts";
 import { rewriteValue } from "./rewriteValue.ts";
 import { maxTitleLength } from "./titles.ts";
@@ -31,12 +33,20 @@ export const mergeItems: FixProvider = {
       addedNames.length > 0
         ? []
         : [formatList(lacks), formatCount(lacks.length, noun)].flatMap((names) =>
-            lacks.length === 0 ? [] : `Merge: add ${names} to the file`,
+            lacks.length === 0 ? [] : [`Merge: add ${names} to the file`, `Merge: add ${names}`],
           );
-    const remarks = needsForce ? ["then force once"] : [];
+    const remarks = needsForce ? [describeForceStep(snapshot)] : [];
     const addRemarks = (text: string): string => [text, ...remarks.map((remark) => `(${remark})`)].join(" ");
-    const title =
-      changes.map(addRemarks).find(({ length }) => length <= maxTitleLength) ?? addRemarks("Merge the live changes into the file");
+    const titles = [...changes, "Merge the live changes into the file"].map(addRemarks);
+    const title = titles.find(({ length }) => length <= maxTitleLength) ?? addRemarks("Merge the live changes");
     return { title, shortTitle: addRemarks("Merge"), remarks, link: title, edits, needsForce };
   },
 };
+
+/** A longer option does not fit into a title, and has a fix of its own that copies it. */
+const maxForceOptionLength = 20;
+
+function describeForceStep(snapshot: Snapshot): string {
+  const option = getForceOption(snapshot);
+  return `then ${option !== undefined && option.length <= maxForceOptionLength ? option : "force"} once`;
+}

@@ -71,7 +71,7 @@ export const liveFixes: readonly FixScenario[] = [
     manifest: deployment("fi-merge", { pod: "tolerations: [{key: spot}, {key: mine}]" }),
     manager: "ci",
     code: "apply-conflict",
-    fix: "merge-items (then force once)",
+    fix: "merge-items (then --force-conflicts once)",
     forcesOnce: true,
     holds: [
       [

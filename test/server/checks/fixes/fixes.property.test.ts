@@ -89,7 +89,7 @@ async function checkFixes(fixture: SessionFixture, text: string): Promise<void> 
       const after = await findingsIn(fixture, applyEdits(text, edits));
       const count = (findings: readonly ObjectFinding<FileFinding>[]): number =>
         findings.filter((finding) => keyOf(finding) === key).length;
-      if (position === 0 && !title.includes("then force once")) expect(count(after), where).toBeLessThan(count(before));
+      if (position === 0 && !/then (?:force|--force-conflicts) once/.test(title)) expect(count(after), where).toBeLessThan(count(before));
       // Naming the applier starts the check: its errors were there all along.
       if (id !== "apply-as" && id !== "record-partial") expect(errorsOf(before), where).toEqual(expect.arrayContaining(errorsOf(after)));
     }

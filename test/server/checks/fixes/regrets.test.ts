@@ -74,7 +74,7 @@ describe("the user replaces a list item while an operator has added one", () => 
     const { message, fixes } = await readMenu(fixture, "users");
     expect(message).toContain('users is missing the item "monitoring", which "mq-operator" added, and the file removes the item "ledger"');
     expect(fixes.map(({ title }) => title)).toEqual([
-      "Merge: add monitoring to the file (then force once)",
+      "Merge: add monitoring (then --force-conflicts once)",
       expect.stringMatching(/^Copy flag to force-apply users \(drops others' items\)$/),
       "Use the live value of users (undoes your edit)",
       "Remove users from the file (undoes your edit)",
