@@ -2,7 +2,7 @@
 
 import { computeSpanningEdit } from "../../../shared/manifest/applyEdits.ts";
 import { type Range, rangesTouch } from "../../../shared/manifest/model.ts";
-import type { Finding, FindingStatement } from "../../../shared/ownership/finding.ts";
+import type { Advice, Finding, FindingStatement } from "../../../shared/ownership/finding.ts";
 import { getForceConflictsOption } from "../../../shared/ownership/managers.ts";
 import { type FieldConflict, findContestedField } from "../../../shared/ownership/predict.ts";
 import type { Snapshot } from "../../../shared/ownership/snapshot.ts";
@@ -15,7 +15,13 @@ import {
   mayKeepWritingField,
   needsIgnoreRule,
 } from "../../checks/fixes/public.ts";
-import { adviseIgnoringDrift, describeForceDamage, isInjectedValue, isTightenedAfterInstall } from "../../checks/rules/public.ts";
+import {
+  adviseIgnoringDrift,
+  describeForceDamage,
+  isInjectedValue,
+  isTightenedAfterInstall,
+  warnOfDroppedEdit,
+} from "../../checks/rules/public.ts";
 import type { RenderedUnit } from "../../repository/catalog/public.ts";
 import { listObjectFindings } from "../analysis/fileObjects.ts";
 import type { UnitBuild } from "../builds/builds.ts";
@@ -199,9 +205,11 @@ function findForceFlags({ analysis }: QueryContext, build: UnitBuild, { snapshot
 
 export function adviseOnChartField({ snapshot, conflict, result, forceFlags }: SearchedField): Partial<FindingStatement> {
   const ownerNames = formatOwnerNames(snapshot, conflict.managers);
+  const adviseLeaving = (step: string): Advice =>
+    warnOfDroppedEdit(snapshot, conflict, { advice: `To leave it to ${ownerNames}, ${step}` });
   if (!("reason" in result))
-    return { advice: `To leave it to ${ownerNames}, ${result.instruction}${result.drawback === undefined ? "" : ` (${result.drawback})`}` };
-  if (result.instruction !== undefined) return { advice: `To leave it to ${ownerNames}, ${result.instruction}` };
+    return adviseLeaving(result.drawback === undefined ? result.instruction : `${result.instruction} (${result.drawback})`);
+  if (result.instruction !== undefined) return adviseLeaving(result.instruction);
   const ignoreDrift = snapshot.policy?.advice?.ignoreDrift;
   if (ignoreDrift !== undefined) return { advice: adviseIgnoringDrift(ownerNames, ignoreDrift) };
   const refusal = `No edit leaves it to ${ownerNames}: ${result.reason}`;

@@ -4,13 +4,14 @@
  */
 
 import { hasChildren, isList } from "../../../../shared/fieldpath/value.ts";
-import { areControllers, hasItemsToKeep, isNeededForCreation } from "../../../../shared/ownership/controllers.ts";
+import { areControllers, hasItemsToKeep, includesAutoscaler, isNeededForCreation } from "../../../../shared/ownership/controllers.ts";
 import { keepsLiveValueIfOmitted } from "../../../../shared/ownership/fields/droppedFields.ts";
 import { type Advice, adviseFieldRemoval } from "../../../../shared/ownership/finding.ts";
+import { isEditedByUser } from "../../../../shared/ownership/mergeBase.ts";
 import { type FieldConflict, findConflict } from "../../../../shared/ownership/predict.ts";
 import type { Snapshot } from "../../../../shared/ownership/snapshot.ts";
 import { formatOwnerNames, formatShortValue } from "../../../../shared/ownership/words.ts";
-import { adviseForce } from "./force.ts";
+import { adviseForce, isInjectedValue } from "./force.ts";
 import { adviseOnIgnoreRule, hasPendingEdit } from "./ignoreRule.ts";
 import { buildLastAppliedRemoval, lastAppliedRemovalInstruction } from "./lastApplied.ts";
 import { isSecretData } from "./secrets.ts";
@@ -21,7 +22,7 @@ export function adviseLeavingToController(snapshot: Snapshot, conflict: FieldCon
   const { path, managers, live } = conflict;
   if (!areControllers(snapshot, managers)) return undefined;
   const advice = adviseRemovalOrIgnoreRule(snapshot, conflict);
-  if (advice !== undefined) return advice;
+  if (advice !== undefined) return warnOfDroppedEdit(snapshot, conflict, advice);
   if (hasItemsToKeep(snapshot, path) && hasPendingEdit(snapshot, path)) return undefined;
   const ownerNames = formatOwnerNames(snapshot, managers);
   if (hasItemsToKeep(snapshot, path) && !isNeededForCreation(snapshot, path) && keepsLiveValueIfOmitted(snapshot, conflict))
@@ -34,6 +35,29 @@ export function adviseLeavingToController(snapshot: Snapshot, conflict: FieldCon
   const forceOption = findConflict(snapshot, path) !== undefined ? getForceOption(snapshot) : undefined;
   if (forceOption === undefined) return { advice: reconfiguration + lastResort };
   return adviseForce(`${reconfiguration} and then apply once with ${forceOption}${lastResort}`, reconfiguration + lastResort);
+}
+
+/**
+ * Adds to the advice to leave a field that the user's edit of it goes too, and how to keep that. Many operators only fill in or rewrite
+ * their own custom resource, and then accept the forced value. An autoscaler never does.
+ */
+export function warnOfDroppedEdit(snapshot: Snapshot, conflict: FieldConflict, leaving: Advice): Advice {
+  const { path, managers, sent } = conflict;
+  if (leaving.advice === undefined || hasChildren(sent) || !areControllers(snapshot, managers)) return leaving;
+  if (includesAutoscaler(snapshot, managers) || isInjectedValue(snapshot, conflict) || !isEditedByUser(snapshot, path)) return leaving;
+  const forceOption = findConflict(snapshot, path) !== undefined ? getForceOption(snapshot) : undefined;
+  const ownerNames = formatOwnerNames(snapshot, managers);
+  const reconfiguration = `. That drops your edit: to keep it, configure ${ownerNames} to write your value`;
+  const warning =
+    forceOption === undefined
+      ? reconfiguration
+      : `. That drops your edit: to keep it, apply once with ${forceOption}, and configure ${ownerNames} if it writes the field again`;
+  return {
+    ...leaving,
+    advice: leaving.advice + warning,
+    ...(forceOption !== undefined && { adviceWithoutForce: leaving.advice + reconfiguration }),
+    ...(leaving.removalResult !== undefined && { removalResult: leaving.removalResult + warning }),
+  };
 }
 
 /** A client-side apply deletes what it sent before, even if another manager owns it now. */

@@ -46,6 +46,9 @@ import type { Rule, RuleFinding } from "../rule.ts";
  *
  * Writing the live value does not end the other manager's ownership, so your next change of the field conflicts again.
  *
+ * A field that a controller writes is best left to it. If the last commit or Helm's release shows that you have just edited that field,
+ * the finding says that leaving it drops your edit. An operator that only fills in its own custom resource accepts a forced value.
+ *
  * "The autoscaler" is read from managedFields, and its entry outlives it. If you have deleted it, keep the field and force once.
  *
  * What to do: remove the field from the file, write the live value, or apply with force to get the file's value. If both you and

@@ -44,6 +44,16 @@ test.each(["flagger", "Reloader", "kyverno", "background-controller", "db-operat
   },
 );
 
+test.each([
+  ["db-operator", "manager=ci", /^Remove the line to keep 0\. That drops your edit: to keep it, apply once with --force-conflicts, and/],
+  ["db-operator", "manager=ci force=on", /\. That drops your edit: to keep it, configure "db-operator" to write your value$/],
+  ["keda", "manager=ci", /^Remove the line to keep 0$/],
+])("leaving an edited value to %s, as %s, says how to keep the edit if it can last", (manager, applier, advice) => {
+  const committed = fromPlainJson({ spec: { replicas: 1 } });
+  const [firstAdvice] = findFirstAdviceAndFix({ ...createReplicaConflict(applier, manager), committed: () => [committed] });
+  expect(firstAdvice).toMatch(advice);
+});
+
 test("the role that the user sets decides", () => {
   const withRole = (manager: string, role: "controller" | "unknown"): Snapshot => {
     const snapshot = createReplicaConflict("manager=ci", manager);
