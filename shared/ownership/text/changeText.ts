@@ -1,5 +1,6 @@
 /** Describes how an apply changes a live value: both values, or for an atomic list or map the items or keys that differ. */
 
+import { memoize } from "../../fieldpath/collections.ts";
 import { equalValues, isSubsetOf } from "../../fieldpath/compare.ts";
 import type { FieldPath } from "../../fieldpath/pathElement.ts";
 import { isList, isMap, listScalars, type Value, type ValueList } from "../../fieldpath/value.ts";
@@ -48,6 +49,18 @@ const maxItemNameLength = 40;
  * the values are not equivalent.
  */
 export function explainEquivalentValues(
+  context: DefaultsContext,
+  change: FieldValueChange,
+): Pick<FindingStatement, "detail" | "advice"> | undefined {
+  return getEquivalenceExplainer(context)(change);
+}
+
+/** Memoized, because a finding's description, its advice and its fixes all ask. */
+const getEquivalenceExplainer = memoize((context: DefaultsContext) =>
+  memoize((change: FieldValueChange) => describeEquivalence(context, change)),
+);
+
+function describeEquivalence(
   context: DefaultsContext,
   { path, live, sent }: FieldValueChange,
 ): Pick<FindingStatement, "detail" | "advice"> | undefined {

@@ -5,7 +5,7 @@ import { compareUtf8Strings } from "../../fieldpath/compare.ts";
 import { printJson } from "../../fieldpath/json.ts";
 import { field } from "../../fieldpath/pathElement.ts";
 import { quoteAsGo } from "../../fieldpath/printPath.ts";
-import { isCollection, isMap, listAt, type ValueMap, valueAt } from "../../fieldpath/value.ts";
+import { isCollection, isMap, listAt, type Value, type ValueMap, valueAt } from "../../fieldpath/value.ts";
 import {
   createFieldError,
   createMissingFieldError,
@@ -28,12 +28,23 @@ function createVolumeMountsValidator(...keysToPodSpec: readonly string[]): Struc
   return (node, value) => validatePodMounts(keysToPodSpec.reduce<FieldUnderValidation | undefined>(findChildField, node), value);
 }
 
+/** Few pods have what a check is about, and the paths of their containers cost more than the check. */
+function listContainersIfAny(
+  podSpec: FieldUnderValidation | undefined,
+  key: string,
+  isSuspect: (container: Value) => boolean,
+): readonly FieldUnderValidation[] {
+  return listAt(podSpec?.value, key).some(isSuspect) ? listItemsOfListField(podSpec, key) : [];
+}
+
 function* validatePodMounts(podSpec: FieldUnderValidation | undefined, workload: ValueMap): Iterable<InvalidField> {
   const volumeNames = new Set([
     ...listAt(podSpec?.value, "volumes").map((volume) => valueAt(volume, "name")),
     ...listAt(workload, "volumeClaimTemplates").map((claim) => valueAt(claim, "metadata", "name")),
   ]);
-  const containers = ["initContainers", "containers"].flatMap((key) => listItemsOfListField(podSpec, key));
+  const hasUnknownMount = (container: Value): boolean =>
+    listAt(container, "volumeMounts").some((mount) => !volumeNames.has(valueAt(mount, "name")));
+  const containers = ["initContainers", "containers"].flatMap((key) => listContainersIfAny(podSpec, key, hasUnknownMount));
   for (const mount of containers.flatMap((container) => listItemsOfListField(container, "volumeMounts"))) {
     const name = valueAt(mount.value, "name");
     if (name === undefined || volumeNames.has(name)) continue;
@@ -82,7 +93,8 @@ function* validateContainerNames(node: FieldUnderValidation): Iterable<InvalidFi
 /** Host ports must be unique within a pod. */
 function* validateHostPorts(node: FieldUnderValidation): Iterable<InvalidField> {
   const seenPortKeys = new Set<string>();
-  for (const container of listItemsOfListField(node, "containers")) {
+  const hasHostPort = (container: Value): boolean => listAt(container, "ports").some((port) => valueAt(port, "hostPort") !== undefined);
+  for (const container of listContainersIfAny(node, "containers", hasHostPort)) {
     for (const port of listItemsOfListField(container, "ports")) {
       const hostPort = valueAt(port.value, "hostPort");
       if (hostPort === undefined || isUnset(hostPort) || hostPort === 0) continue;
