@@ -20,7 +20,7 @@ export function startLanguageServer(): void {
     return;
   }
   const entryScript = findEntryScript();
-  createRequire(entryScript)(entryScript.endsWith(".ts") ? "../lsp/main.ts" : "./server.cjs");
+  createRequire(entryScript)(entryScript.endsWith(".ts") ? "../editor/lsp/main.ts" : "./server.cjs");
 }
 
 /** Returns undefined unless this is the standalone executable. */
