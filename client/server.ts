@@ -19,13 +19,13 @@ import {
   dryRunCommand,
   fetchHostNotAllowedNotification,
   getServerEnvironment,
+  getServerNodeFlags,
   type InitializationOptions,
   liveObjectsStaleNotification,
   type NotificationType,
   openLiveObjectCommand,
   refreshCommand,
   refreshNotification,
-  serverNodeFlags,
   visibleDocumentsNotification,
   workspaceTrustedNotification,
 } from "../shared/messages.ts";
@@ -71,10 +71,14 @@ export function startServer(
       run: {
         module: serverModulePath,
         transport: TransportKind.ipc,
-        options: { execArgv: [...serverNodeFlags], env: getServerEnvironment(serverModulePath) },
+        options: { execArgv: getServerNodeFlags(serverModulePath), env: getServerEnvironment(serverModulePath) },
       },
       // Used when debugging the extension; .vscode/launch.json attaches to this port.
-      debug: { module: serverModulePath, transport: TransportKind.ipc, options: { execArgv: [...serverNodeFlags, "--inspect=6009"] } },
+      debug: {
+        module: serverModulePath,
+        transport: TransportKind.ipc,
+        options: { execArgv: [...getServerNodeFlags(serverModulePath), "--inspect=6009"] },
+      },
     },
     {
       documentSelector: supportedLanguageIds.flatMap((language) => ["file", "untitled"].map((scheme) => ({ language, scheme }))),

@@ -2,10 +2,11 @@
 
 /**
  * Node flags for the server. V8's initial 1 MB young generation is collected several times per keystroke, costing a third of the server's
- * time; unconstrained it would grow to 130 MB (see `server/editor/lsp/main.ts`). Functions are compiled eagerly because the compile cache stores
- * only those compiled at startup.
+ * time; unconstrained it would grow to 130 MB (see `server/editor/lsp/main.ts`). The preloaded file lies beside the bundle.
  */
-export const serverNodeFlags: readonly string[] = ["--min-semi-space-size=8", "--no-lazy"];
+export function getServerNodeFlags(bundlePath: string): string[] {
+  return ["--min-semi-space-size=8", "--require", bundlePath.replace(/\.cjs$/, "Preload.cjs")];
+}
 
 /** Puts Node's compile cache next to the bundle, so it is removed with that extension version. Node skips it if it is not writable. */
 export function getServerEnvironment(bundlePath: string): Readonly<Record<string, string>> {

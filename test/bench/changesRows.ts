@@ -1,14 +1,16 @@
 /** The language server's plan of the user's changes on a deployed Flux repository, against a whole `check` there. */
+
 import { spawn } from "node:child_process";
 import { readdirSync, readFileSync } from "node:fs";
 import path from "node:path";
 import { setTimeout } from "node:timers/promises";
 import { pathToFileURL } from "node:url";
 import { StreamMessageReader, StreamMessageWriter } from "vscode-languageserver/node";
-import { getServerEnvironment, serverNodeFlags } from "../../shared/messages.ts";
+import { getServerEnvironment } from "../../shared/messages.ts";
 import { type ChangesTree, changesTreeRequest } from "../../shared/protocol/units.ts";
 import { startLspClient } from "../support/lspClient.ts";
 import { percentile, type Row, readFlags } from "./figures.ts";
+import { getNodeFlagsOf } from "./nodeFlags.ts";
 import { type Bench, ratioRow } from "./plans.ts";
 
 const editCount = 300;
@@ -20,7 +22,7 @@ const idleMs = 30_000;
 async function openEditor({ root, env }: Bench, bundle: string, file: string, tagPattern: RegExp) {
   const [uri, text] = [pathToFileURL(file).href, readFileSync(file, "utf8")];
   const startedAt = performance.now();
-  const child = spawn(process.execPath, [...serverNodeFlags, bundle, "--stdio"], {
+  const child = spawn(process.execPath, [...getNodeFlagsOf(bundle), bundle, "--stdio"], {
     stdio: ["pipe", "pipe", "inherit"],
     env: { ...env, HOME: root, ...getServerEnvironment(bundle) },
   });

@@ -16,7 +16,7 @@ import {
   dryRunPlanRequest,
   dryRunRequest,
   getServerEnvironment,
-  serverNodeFlags,
+  getServerNodeFlags,
 } from "../../shared/messages.ts";
 import { schemaFromOpenApi } from "../../shared/schema/fromOpenApi.ts";
 import { playHistory, playWrite, verdictOf } from "../cluster/play.ts";
@@ -183,7 +183,7 @@ async function withEditor(
   const home = cache ?? mkdtempSync(join(tmpdir(), "field-ownership-bench-"));
   const bundle = join(import.meta.dirname, "..", "..", "dist", "server.cjs");
   const env = { ...process.env, ...getServerEnvironment(bundle), XDG_CACHE_HOME: home, LOCALAPPDATA: home, HOME: home };
-  const child = spawn(process.execPath, [...serverNodeFlags, bundle, "--stdio"], { stdio: ["pipe", "pipe", "inherit"], env });
+  const child = spawn(process.execPath, [...getServerNodeFlags(bundle), bundle, "--stdio"], { stdio: ["pipe", "pipe", "inherit"], env });
   const ended = new Promise<void>((resolve) => child.once("exit", () => resolve()));
   const cluster = { connect: "auto", kubeconfig: server.kubeconfig, context: "admin" };
   const editor = await startLspClient(new StreamMessageReader(child.stdout), new StreamMessageWriter(child.stdin), {

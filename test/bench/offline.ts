@@ -12,10 +12,11 @@ import {
   StreamMessageReader,
   StreamMessageWriter,
 } from "vscode-languageserver/node";
-import { getServerEnvironment, serverNodeFlags } from "../../shared/messages.ts";
+import { getServerEnvironment } from "../../shared/messages.ts";
 import { type LspClient, startLspClient } from "../support/lspClient.ts";
 import { percentile, type Row, readFlags, sampled } from "./figures.ts";
 import { deployment } from "./inputs.ts";
+import { getNodeFlagsOf } from "./nodeFlags.ts";
 import { ratioRow } from "./plans.ts";
 import { builtPrograms } from "./render.ts";
 import { refreshViews, requestPreview } from "./views.ts";
@@ -43,7 +44,7 @@ interface Server {
 
 async function startServer(bundle: string, env: NodeJS.ProcessEnv = process.env): Promise<Server> {
   const spawnedAt = performance.now();
-  const child = spawn(process.execPath, [...serverNodeFlags, bundle, "--stdio"], {
+  const child = spawn(process.execPath, [...getNodeFlagsOf(bundle), bundle, "--stdio"], {
     stdio: ["pipe", "pipe", "inherit"],
     env: { ...env, ...getServerEnvironment(bundle) },
   });
@@ -129,8 +130,11 @@ export async function smallFile(): Promise<readonly Row[]> {
 export async function longFile(): Promise<readonly Row[]> {
   const editors = await openInEachServer(join(workspace, "shop", "long.yaml"), longText());
   for (const { document } of editors) await document.diagnostics();
-  const times = await takeTurns(editors, longEdits, ({ document }) => timed(() => document.diagnosticsAfterKeystroke()));
+  const type = (count: number) => takeTurns(editors, count, ({ document }) => timed(() => document.diagnosticsAfterKeystroke()));
+  const firstTimes = await type(longEdits);
   const memory = editors.slice(0, 1).map(({ pid }) => residentMiB(pid));
+  // The median of so few keystrokes varies by more than the allowed slowdown.
+  const times = (await type(4 * longEdits)).map((laterTimes, index) => [...(firstTimes[index] ?? []), ...laterTimes]);
   for (const { client } of editors) await client.stop();
   return [
     ...compareTimes("diagnostics after a keystroke in the last of 2,500 documents, 50,000 lines", times, { p95: 20 }),

@@ -8,7 +8,7 @@ import { createConnectionLog } from "./log.ts";
 import { runLanguageServer } from "./serve.ts";
 
 // Parsing a long file allocates heavily, and V8 would permanently grow its young generation to 130 MB. Keep it at its initial
-// size; see `serverNodeFlags`.
+// size; see `getServerNodeFlags`.
 setFlagsFromString("--semi-space-growth-factor=1");
 // Each plan of the changes leaves garbage in the old generation, which V8 would let grow to four times its live size.
 setFlagsFromString("--heap-growing-percent=100");
