@@ -12,6 +12,9 @@ import type { Rule } from "../rule.ts";
  * the file. `FailOnSharedResource=true` fails the sync if another Application tracks the object. An object whose hook annotation names no known
  * phase is never applied, and is pruned if it exists.
  *
+ * Argo CD 3.1 to 3.3.1 migrate an object to `ServerSideApply=true` with a client-side apply, which fails if the object is too large for the
+ * last-applied annotation. `ClientSideApplyMigration=false` skips that step.
+ *
  * A sync option that Argo CD does not know, such as one in the wrong letter case, has no effect. That is information.
  *
  * What to do: remove the option, from the live object too, unless you mean it.

@@ -2,10 +2,10 @@
 
 import { fieldPath } from "../../../../shared/fieldpath/pathElement.ts";
 import { stringAt, type Value } from "../../../../shared/fieldpath/value.ts";
-import type { ApplyPolicy, ManagerAdoptionPolicy, ObjectRecreationPolicy } from "../../../../shared/ownership/applyPolicy.ts";
+import type { ApplyPolicy, ObjectRecreationPolicy } from "../../../../shared/ownership/applyPolicy.ts";
 import { describeHelmOrArgoHook } from "../../../../shared/ownership/deployers.ts";
 import type { FindingStatement } from "../../../../shared/ownership/finding.ts";
-import { argoDefaultManager, argoManager, kubectlClientSideManager } from "../../../../shared/ownership/managers.ts";
+import { argoDefaultManager, argoManager } from "../../../../shared/ownership/managers.ts";
 import type { ApplyMethod } from "../../../../shared/ownership/snapshot.ts";
 import type { ObjectKey } from "../../../io/cluster/ports.ts";
 import {
@@ -23,6 +23,7 @@ import { listSkippedPatternWarnings } from "./comparisonErrors.ts";
 import { applicationDiscovery } from "./discovery.ts";
 import { handOverFromApplication } from "./fieldHandover.ts";
 import { adviseOnIgnoring, ignoreDifferences, readIgnoreDifferences } from "./ignoreDifferences.ts";
+import { checkMigrationSize, findFieldAdoptionPolicy } from "./migration.ts";
 import { getProjectName } from "./project.ts";
 import { applicationGeneration } from "./sets/generation.ts";
 import { listSettingsWarnings } from "./settings.ts";
@@ -158,6 +159,7 @@ function createApplyPolicy(request: ApplyRequest, method: ApplyMethod): ApplyPol
       ...checkForceWithServerSide(request, method),
       ...checkReplaceOptionOnLiveObject(request, method),
       ...checkFailOnSharedResource(request),
+      ...checkMigrationSize(request, method),
       ...checkHookType(request.manifest),
       ...describeIgnoredSyncOptions(readObjectSyncOptions(request.manifest)).map((note) => ({ ...note, path: syncOptionsPath })),
     ],
@@ -167,29 +169,6 @@ function createApplyPolicy(request: ApplyRequest, method: ApplyMethod): ApplyPol
         list(request),
       ),
     ],
-  };
-}
-
-/**
- * Returns the field managers whose fields a server-side sync takes over. Argo CD migrates one manager itself; the kubectl code that it
- * applies with then migrates the owners of the last-applied annotation.
- */
-function findFieldAdoptionPolicy(request: ApplyRequest): ManagerAdoptionPolicy {
-  const customMigrationManager = stringAt(
-    request.controller?.value,
-    "metadata",
-    "annotations",
-    "argocd.argoproj.io/client-side-apply-migration-manager",
-  );
-  const isMigrationEnabled =
-    !readAppSyncOptions(request).includes("ClientSideApplyMigration=false") && isVersionAtLeast(request, 3, 1) !== false;
-  return {
-    entries: isMigrationEnabled ? [{ manager: customMigrationManager || kubectlClientSideManager, operation: "Update" }] : [],
-    includesLastAppliedOwners: true,
-    because:
-      customMigrationManager && isMigrationEnabled
-        ? "Argo CD 3.1 and later migrate it to server-side apply"
-        : "Argo CD takes over the fields of that apply",
   };
 }
 

@@ -41,6 +41,11 @@ const settings = (data: object): Edit => {
 };
 const customLabel: Edit = ["live.yaml", /argocd.argoproj.io\/instance/g, "example.com/app"];
 const withoutRule: Edit = ["argo/app.yaml", /ignoreDifferences:.*/, ""];
+const oversized: Edit = ["app/cm.yaml", 'c: "3"', `c: ${"x".repeat(262_144)}`];
+const argoVersion = (version: string): Edit => {
+  const metadata = { name: "argocd-cm", namespace: "argocd", labels: { "app.kubernetes.io/version": version } };
+  return ["live.yaml", /$/, `---\n${JSON.stringify({ apiVersion: "v1", kind: "ConfigMap", metadata })}\n`];
+};
 const caRule = "jsonPointers: [/data/ca.crt]";
 
 test.each<[string, string, string, ...Edit[]]>([
@@ -171,4 +176,17 @@ chartTest("a forced HelmRelease is described in Flux's terms", async () => {
 test("an object that is not checked names the option", async () => {
   const { report } = await check("argo-jq-quoted", [syncOption(`"Replace=\${REPLACE}"`)]);
   expect(report.units[0]?.objects[0]?.reason).toBe(`the sync option Replace=\${REPLACE} is known only at apply time`);
+});
+
+test.each<[string, boolean, ...Edit[]]>([
+  ["of an unknown version", true],
+  ["3.3.1", true, argoVersion("v3.3.1")],
+  ["3.3.2", false, argoVersion("v3.3.2")],
+  ["3.0.9", false, argoVersion("v3.0.9")],
+  ["without migration", false, syncOption("ClientSideApplyMigration=false")],
+  ["with nothing to migrate", false, ["live.yaml", "manager: old-tool", "manager: other-tool"]],
+])("Argo CD %s may fail to migrate an oversized object: %s", async (_, mayFail, ...edits) => {
+  const { result } = await check("argo-migration-manager", [oversized, ...edits]);
+  expect(result).toContain(mayFail ? "server-side notChecked" : "server-side update");
+  expect(result.includes("warning deployer-option")).toBe(mayFail);
 });
