@@ -9,6 +9,7 @@ import {
   type FieldSet,
   fieldSetFromPaths,
   hasAtOrBelow,
+  isEmpty,
   iteratePaths,
   leaves,
   recursiveDifference,
@@ -48,9 +49,15 @@ export function attributeChanges(before: LiveObject, after: LiveObject, type: Sc
   const timesBefore = new Map(entriesBefore.map((entry) => [serializeManagerIdentity(entry), entry.time]));
   const hasNewTime = (entry: ManagedFieldsEntry): boolean => timesBefore.get(serializeManagerIdentity(entry)) !== entry.time;
 
-  /** A write of another value makes the writer the field's only owner. Nothing records who removes a field. */
+  /** Nothing records who removes a field, but only its own apply makes an Apply entry gain some fields while it loses others. */
+  function findRemover(path: FieldPath): Manager | undefined {
+    const formerOwner = findOnly(ownerDiffs.filter(({ lost }) => hasAtOrBelow(lost, path)));
+    return formerOwner?.who.operation === "Apply" && !isEmpty(formerOwner.gained) ? formerOwner.who : undefined;
+  }
+
+  /** A write of another value makes the writer the field's only owner. */
   function findWriter({ path, after: value }: DifferingField): Manager | undefined {
-    if (value === undefined) return undefined;
+    if (value === undefined) return findRemover(path);
     const newOwners = ownerDiffs.filter(({ gained }) => hasAtOrBelow(gained, path)).map(({ who }) => who);
     if (newOwners.length > 0) return findOnly(newOwners);
     const owners = entriesAfter.filter(({ fields }) => hasAtOrBelow(fields, path));

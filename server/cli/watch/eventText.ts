@@ -58,7 +58,7 @@ function printValue(value: Value | undefined): string {
 
 function describeWriter({ after, by, takenFrom }: ValueChange): string {
   const formerOwners = takenFrom.length === 0 ? "" : ` from ${formatManagers(takenFrom)}`;
-  if (after === undefined) return `removed${formerOwners} by unknown`;
+  if (after === undefined) return by === undefined ? `removed${formerOwners} by unknown` : `removed by ${formatManagers([by])}`;
   if (by === undefined) return `${takenFrom.length === 0 ? "set" : `taken${formerOwners}`} by unknown`;
   return takenFrom.length === 0 ? `set by ${formatManagers([by])}` : `${formatManagers([by])} took it${formerOwners}`;
 }
@@ -74,8 +74,11 @@ function describeFight({ path, changeCount, between, unknown }: Fight): string {
   switch (unknown) {
     case "removal":
       return `${field} keeps being set by ${managers || "unknown"} and removed by unknown ${count}`;
-    case "same-name":
-      return `${field} goes back and forth under the one name ${managers} ${count}; whether that is one writer or several is unknown`;
+    case "same-name": {
+      const advice =
+        between[0]?.operation === "Apply" ? ". Applies under one name undo each other: give each writer its own field manager" : "";
+      return `${field} goes back and forth under the one name ${managers} ${count}; whether that is one writer or several is unknown${advice}`;
+    }
     case "no-owner":
       return `${field} goes back and forth ${count}; its writers are unknown`;
     default:

@@ -30,6 +30,8 @@ interface Alternation {
   readonly digestBefore: string;
   readonly changeCount: number;
   readonly writer: Manager | undefined;
+  /** Whether the entries did not tell who made the run's last removal. */
+  readonly hasUnknownRemover: boolean;
 }
 
 const maxRememberedFields = 256;
@@ -45,14 +47,16 @@ export function createFightTracker(): FightTracker {
 
   function trackAlternation({ path, before, after, by, takenFrom }: ValueChange): Fight | undefined {
     const key = printPath(path);
+    const isTakenOver = after !== undefined && by !== undefined && takenFrom.length > 0;
     // A controller's status goes back and forth in the ordinary course of things.
-    if ((by !== undefined && takenFrom.length > 0) || isAtOrBelow(path, fieldPath("status"))) return void alternationsByPath.delete(key);
+    if (isTakenOver || isAtOrBelow(path, fieldPath("status"))) return void alternationsByPath.delete(key);
     const last = alternationsByPath.get(key);
     const continued = last?.digestBefore === digest(after) ? last : undefined;
     const [changeCount, writer] = [(continued?.changeCount ?? 0) + 1, by ?? continued?.writer];
-    alternationsByPath.set(key, { digestBefore: digest(before), changeCount, writer });
+    const hasUnknownRemover = after === undefined ? by === undefined : continued?.hasUnknownRemover === true;
+    alternationsByPath.set(key, { digestBefore: digest(before), changeCount, writer, hasUnknownRemover });
     if (changeCount < minAlternations) return undefined;
-    const unknown = before === undefined || after === undefined ? "removal" : writer === undefined ? "no-owner" : "same-name";
+    const unknown = hasUnknownRemover ? "removal" : writer === undefined ? "no-owner" : "same-name";
     return { type: "fight", path, changeCount, between: writer === undefined ? [] : [writer], unknown };
   }
 

@@ -162,6 +162,7 @@ describe("one object in two files", () => {
     const { code, stdout } = await check(tree, "-f a.yaml -f b.yaml --field-manager ci");
     expect(stdout).toContain("b.yaml:11:3: warning: Apply will delete data.b: only the same object in a.yaml has it [same-object-twice]");
     expect(stdout).toContain("\na.yaml:1:1: note: the first one");
+    expect(stdout).toContain("If two writers share the object, give each its own field manager");
     expect(stdout.match(/same-object-twice/g)).toHaveLength(1);
     expect(code).toBe(0);
   });

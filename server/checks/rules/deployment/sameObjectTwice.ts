@@ -20,7 +20,8 @@ import type { Rule } from "../rule.ts";
  * Reported at each document but the first. An error if kubectl creates the object from the earlier document, and the later one gives an
  * immutable field another value.
  *
- * What to do: put them together in one document, or give one of the objects another name.
+ * What to do: put them together in one document, or give one of the objects another name. If two writers each apply a part of the object
+ * server-side, give each its own field manager.
  */
 export const sameObjectTwice: Rule = {
   code: "same-object-twice",
@@ -41,7 +42,12 @@ export const sameObjectTwice: Rule = {
       lostFields.length === 0
         ? `write this object twice: ${earlierSource} defines it earlier, and this one wins`
         : `delete ${formatFieldPaths(lostFields)}: only ${beforeIn === undefined ? `the same object ${snapshot.rendered === undefined ? "above" : "rendered earlier"}` : `the same object in ${beforeIn}`} has ${pluralize(lostFields.length, "it", "them")}`;
-    report({ ...finding, verdict: "changes", detail });
+    // Two files that kubectl applies server-side can each hold a part of the object. A deployer sends all its files under one name.
+    const { applier, policy, rendered } = snapshot;
+    const isServerSideCommand = applier.decided && applier.with === "server-side" && policy === undefined && rendered === undefined;
+    const maySplit = isServerSideCommand && beforeIn !== undefined && lostFields.length > 0;
+    const advice = maySplit ? `${finding.advice}. If two writers share the object, give each its own field manager` : finding.advice;
+    report({ ...finding, verdict: "changes", detail, advice });
   },
 };
 
