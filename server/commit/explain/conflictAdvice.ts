@@ -5,7 +5,10 @@ import { capitalize } from "../../../shared/ownership/words.ts";
 import { adviseOnManualEdit, composeRetireCommand, isPlatformManager } from "../../checks/rules/public.ts";
 import type { FailedCommand } from "./failedCommand.ts";
 
-export function adviseOnConflict(owner: ManagerIdentity, { options, isHelm }: FailedCommand, isSecret: boolean): string {
+export function adviseOnConflict(owner: ManagerIdentity, { options, isHelm }: FailedCommand, objectKind: string | undefined): string {
+  // A chart's crds/ are no part of its release, so there is nothing to retire or migrate.
+  if (options.skipCrds !== undefined && objectKind === "CustomResourceDefinition")
+    return `To keep the cluster's CRDs, install with ${options.skipCrds}. To use the chart's, apply them first: kubectl ownership check gives the command, unless it would lose data`;
   const { role, kind } = classifyManager({ names: { aliases: {}, us: [] } }, owner);
   const force = options.forceConflicts ?? "a forced apply";
   if (kind === "autoscaler") return `If an autoscaler still scales this object, remove the field from the manifest. Otherwise use ${force}`;
@@ -15,7 +18,7 @@ export function adviseOnConflict(owner: ManagerIdentity, { options, isHelm }: Fa
   // Only kubectl takes a client-side entry over by itself, which is what `migrate` plans without `--retire`.
   if (kind === "clientSide" || (isHelm && owner.manager === "helm"))
     return `An earlier client-side apply left this entry. Preview the takeover with ${isHelm && kind === "clientSide" ? retireCommand : "kubectl ownership migrate"}, or use ${force}`;
-  const acceptance = isSecret ? "leave the field out" : "use the live value";
+  const acceptance = objectKind === "Secret" ? "leave the field out" : "use the live value";
   if (role === "hand") return adviseOnManualEdit(force, acceptance);
   if (role !== "deployer") return `${capitalize(acceptance)}, or overwrite it with ${force}`;
   return `Deploy this field from one place only. If that deployer is no longer used, retire it with ${retireCommand}. Overwriting it with ${force} leaves its other fields behind`;

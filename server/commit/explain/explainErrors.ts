@@ -72,6 +72,6 @@ function describeOwner(owner: ManagerIdentity): string {
 function adviseFromText({ object, cause, command }: ApplyError): string {
   const isAboutExistingObject = "manager" in cause || cause.ruleCodes?.includes(existingHook.code) === true;
   if (command.hookEvent !== undefined && isAboutExistingObject) return adviseOnExistingHook(command, object.kind);
-  if ("manager" in cause) return adviseOnConflict(cause, command, object.kind === "Secret");
+  if ("manager" in cause) return adviseOnConflict(cause, command, object.kind);
   return typeof cause.advice === "string" ? cause.advice : cause.advice(command.options);
 }

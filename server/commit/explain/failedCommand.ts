@@ -13,6 +13,8 @@ export interface CommandOptions {
   readonly forceConflicts?: string;
   readonly takeOwnership?: string;
   readonly skipHooks?: string;
+  /** Present only if the command failed on a file of the chart's `crds/`. */
+  readonly skipCrds?: string;
   readonly upgradeOrInstall?: string;
   readonly serverSide?: string;
 }
@@ -24,6 +26,7 @@ const helmOptions: CommandOptions = {
   skipHooks: "--no-hooks",
   upgradeOrInstall: "helm upgrade --install",
 };
+const crdInstallOptions: CommandOptions = { ...helmOptions, skipCrds: "--skip-crds" };
 const kubectlOptions: CommandOptions = { forceConflicts: "--force-conflicts", serverSide: "--server-side" };
 const unknownToolOptions: CommandOptions = { forceConflicts: "your tool's force option (in kubectl, --force-conflicts)" };
 
@@ -61,6 +64,8 @@ const otherTools: OptionsByPattern = [
   [/field Terraform tried to update/, { forceConflicts: "force = true" }],
   [/kubernetes_manifest/, { forceConflicts: "force_conflicts = true in the field_manager block" }],
   [/failed to run apply/, { forceConflicts: "force_conflicts = true", serverSide: "server_side_apply = true" }],
+  // This sync is server-side already, except for the step that migrates the object.
+  [/perform client-side apply migration/, { serverSide: "the sync option ClientSideApplyMigration=false" }],
   [
     /objects failed to apply|Failed sync attempt|Sync operation to|serverSideDiff|"\/dev\/shm\//,
     { serverSide: "the sync option ServerSideApply=true" },
@@ -79,7 +84,7 @@ const [lookbehindLength, lookaheadLength] = [800, 400];
 export function createCommandIdentifier(text: string): (offset: number) => FailedCommand {
   const findOptions = (tools: OptionsByPattern, part: string): CommandOptions | undefined =>
     tools.find(([pattern]) => pattern.test(part))?.[1];
-  const optionsOfHelm = findOptions(helmWrappers, text) ?? helmOptions;
+  const optionsOfHelm = findOptions(helmWrappers, text) ?? (text.includes("failed to install CRD ") ? crdInstallOptions : helmOptions);
   const defaultOptions = (helmPattern.test(text) ? optionsOfHelm : findOptions(otherTools, text)) ?? unknownToolOptions;
   return (offset) => {
     const before = text.slice(Math.max(0, offset - lookbehindLength), offset);

@@ -1,4 +1,5 @@
 /** The inputs and outputs of the `Deployer` stages that precede the objects of a release: `preflight` and `hooks`. */
+import type { Conflict } from "../../../shared/apply/model.ts";
 import type { Value } from "../../../shared/fieldpath/value.ts";
 import type { ApplyMethod, LiveLookupResult, LiveSource } from "../../../shared/ownership/snapshot.ts";
 import type { ObjectKey, ReleaseRevision } from "../../io/cluster/ports.ts";
@@ -21,6 +22,8 @@ export interface PreflightRequest {
   readonly unservedObjects: readonly ObjectKey[];
   /** The CRDs of the chart's `crds/` folders that this upgrade does not apply. */
   readonly skippedCrds: readonly SkippedCrd[];
+  /** The CRDs of those folders that a first install applies server-side and without force. */
+  readonly installedCrds: readonly InstalledCrd[];
   /** Lists the live objects that the chart renders or has dropped. Lazy, because only a blocked release needs them. */
   listLiveObjects(): readonly LiveReleaseObject[];
 }
@@ -39,6 +42,10 @@ export interface SkippedCrd {
   /** The whole text of the CRD's file. */
   readonly text: string;
   readonly live: LiveLookupResult;
+}
+
+export interface InstalledCrd extends SkippedCrd {
+  readonly conflicts: readonly Conflict[];
 }
 
 export interface HookRequest {

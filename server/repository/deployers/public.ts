@@ -65,7 +65,7 @@ export {
   type TrackingUnit,
 } from "./otherUnit.ts";
 export { adjustApplierForDeployer, findUnitApplier, resolveApplyPolicy, resolvePrunedObjects } from "./policy.ts";
-export type { HookRun, LiveReleaseObject, SkippedCrd } from "./preflight.ts";
+export type { HookRun, InstalledCrd, LiveReleaseObject, SkippedCrd } from "./preflight.ts";
 export {
   deployers,
   disablesSubstitution,

@@ -17,6 +17,7 @@ import type { OpenFile } from "../openFiles/openFile.ts";
 import type { Gap } from "../types/plan.ts";
 import type { UnitBuild, UnitBuilds } from "./builds.ts";
 import { listChartCrds, listSkippedChartCrds } from "./chartCrds.ts";
+import { listInstalledCrds } from "./crdConflicts.ts";
 
 export function runPreflight(build: UnitBuild, sources: SnapshotDependencies): readonly UnitFindingDraft[] {
   const { file, release, rendering, unit } = build;
@@ -44,6 +45,7 @@ export function runPreflight(build: UnitBuild, sources: SnapshotDependencies): r
     revisions: sources.releases.getRevisions(file.target, release),
     unservedObjects: listFormerKinds(build, sources).filter(isUnserved),
     listLiveObjects: () => listLiveReleaseObjects(build, sources),
+    installedCrds: listInstalledCrds(sources, build),
     skippedCrds: listSkippedChartCrds(sources, build).map((crd) => ({ ...crd, live: sources.live.answer(file.target, crd.key) })),
   }).map((finding) => ({ ...unit.declaredAt, unitName: build.name, ...finding }));
 }

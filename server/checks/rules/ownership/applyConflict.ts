@@ -44,6 +44,9 @@ import type { Rule, RuleFinding } from "../rule.ts";
  * If the other manager is a former deployer of this object, [retire it](../former-deployers.md) with the finding's command. That ends all
  * conflicts with it, while force takes only the fields that change now.
  *
+ * A first install by Helm 4 also applies the chart's `crds/`, and conflicts with whoever installed another version of them. That is a
+ * warning unless you pass `--server-side`, since Helm 3 skips them. Apply them yourself, and install with `--skip-crds`.
+ *
  * Writing the live value does not end the other manager's ownership, so your next change of the field conflicts again.
  *
  * A field that a controller writes is best left to it. If the last commit or Helm's release shows that you have just edited that field,

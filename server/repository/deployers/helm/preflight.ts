@@ -7,14 +7,20 @@ import { formatList, pluralize } from "../../../../shared/ownership/words.ts";
 import { dropsValues, releaseBlocked, releaseTooLarge, removedApi } from "../../../checks/rules/public.ts";
 import type { PreflightRequest } from "../preflight.ts";
 import type { UnitRuleFinding } from "../unitRuleFinding.ts";
+import { findCrdConflicts, findSkippedCrds } from "./chartCrds.ts";
 import { findRefusedFlags } from "./refusedFlags.ts";
 import { describeUnknownRollbackEffects, listRolledBackObjects } from "./rollback.ts";
-import { findSkippedCrds } from "./skippedCrds.ts";
 
 export function runHelmPreflight(request: PreflightRequest): readonly UnitRuleFinding[] {
-  return [findRefusedFlags, findBlockedRelease, findRemovedApis, findOversizedRecord, findDroppedValues, findSkippedCrds].flatMap((check) =>
-    check(request),
-  );
+  return [
+    findRefusedFlags,
+    findBlockedRelease,
+    findRemovedApis,
+    findOversizedRecord,
+    findDroppedValues,
+    findSkippedCrds,
+    findCrdConflicts,
+  ].flatMap((check) => check(request));
 }
 
 function findBlockedRelease(request: PreflightRequest): readonly UnitRuleFinding[] {

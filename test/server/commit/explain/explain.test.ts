@@ -15,7 +15,7 @@ const conflict =
 
 test("every known error format is explained, also with a CI log's timestamps, colours and line endings", async () => {
   const shapes = readFileSync(path.join(data, "applyErrors.txt"), "utf8").split(/^### /m).slice(1);
-  expect(shapes).toHaveLength(103);
+  expect(shapes).toHaveLength(105);
   const explained: string[] = [];
   for (const [title, ...lines] of shapes.map((shape) => shape.split("\n"))) {
     const { code, stdout } = await cli("explain", { stdin: lines.join("\n") });

@@ -1,4 +1,4 @@
-/** Reports the files of a chart's `crds/` folders that are new or changed, since an upgrade skips them. */
+/** Reports the files of a chart's `crds/` folders that an upgrade skips although they changed, or on which a first install conflicts. */
 
 import path from "node:path";
 import { memoize } from "../../../../shared/fieldpath/collections.ts";
@@ -7,17 +7,17 @@ import { isMap, listAt, type ValueMap, valueAt } from "../../../../shared/fieldp
 import { readReleaseAnnotations } from "../../../../shared/manifest/helmMetadata.ts";
 import type { AppliedCrd } from "../../../../shared/ownership/commandEffect.ts";
 import type { AdvisedCommand } from "../../../../shared/ownership/finding.ts";
-import { findKnownManager } from "../../../../shared/ownership/managers.ts";
+import { findKnownManager, getManagerDisplayName } from "../../../../shared/ownership/managers.ts";
 import { getUpToDateLiveObject, type LiveObject } from "../../../../shared/ownership/snapshot.ts";
 import { composeCommandLine, composeKubectlCommand, toAdvisedCommand } from "../../../../shared/ownership/text/kubectlCommands.ts";
-import { formatList, pluralize } from "../../../../shared/ownership/words.ts";
-import { skippedCrds as rule } from "../../../checks/rules/public.ts";
+import { formatList, formatShortFieldPath, pluralize } from "../../../../shared/ownership/words.ts";
+import { applyConflict, findCommandHarm, skippedCrds as skippedCrdsRule } from "../../../checks/rules/public.ts";
 import type { Release } from "../../render/helm/release.ts";
 import type { PreflightRequest, SkippedCrd } from "../preflight.ts";
 import type { UnitRuleFinding } from "../unitRuleFinding.ts";
 
 export function findSkippedCrds(request: PreflightRequest): readonly UnitRuleFinding[] {
-  const { skippedCrds, rendering } = request;
+  const { skippedCrds } = request;
   const changedCrds = skippedCrds.filter(({ value, live }) => "live" in live && isMap(value) && isChangedByChart(value)(live.live));
   // Saved objects show that a CRD is missing only if they include others of the chart.
   const hasSavedCrds = skippedCrds.some(({ live }) => "live" in live && live.source.from === "file");
@@ -31,21 +31,59 @@ export function findSkippedCrds(request: PreflightRequest): readonly UnitRuleFin
     ...describe(changedCrds, "differs from the cluster", "differ from the cluster"),
     ...describe(missingCrds, `is ${absence}`, `are ${absence}`),
   ];
-  const crdFiles = [...rendering.files].filter(([file]) => file.includes(`${path.sep}crds${path.sep}`));
-  const files = crds.map((crd) => crdFiles.find(([, text]) => text === crd.text)?.[0]);
-  const [file] = files;
-  const nameOffset = Math.max(0, crds[0]?.text.indexOf(crds[0].key.name) ?? 0);
   return [
     {
-      rule,
+      rule: skippedCrdsRule,
       verdict: "keeps",
       operation: "Upgrade",
       detail: `apply the chart's crds/: ${facts.join(", and ")}`,
       advice: `Apply ${pluralize(crds.length, "that CRD", "those CRDs")} before the upgrade`,
-      command: buildApplyCommand(request, files),
-      ...(file !== undefined && { file, range: { start: nameOffset, end: nameOffset + (crds[0]?.key.name.length ?? 0) } }),
+      command: buildApplyCommand(request, crds, skippedCrds),
+      ...locateFirstCrd(request, crds),
     },
   ];
+}
+
+/** Counterpart in Go: `installCRDs`. */
+export function findCrdConflicts(request: PreflightRequest): readonly UnitRuleFinding[] {
+  const { installedCrds, revisions = [], passedFlags } = request;
+  const conflictingCrds = installedCrds.filter(({ conflicts }) => conflicts.length > 0);
+  if (conflictingCrds.length === 0 || revisions.some(({ status }) => status !== "uninstalled")) return [];
+  const conflicts = conflictingCrds.flatMap((crd) => crd.conflicts);
+  const owners = formatList([...new Set(conflicts.map(({ manager }) => getManagerDisplayName(manager, { aliases: {} })))]);
+  const fields = formatList([...new Set(conflicts.map((conflict) => formatShortFieldPath(conflict.path)))]);
+  const names = formatList(conflictingCrds.map(({ key }) => key.name));
+  // With --skip-crds, Helm does not create the missing ones either.
+  const crdsToApply = installedCrds.filter((crd) => crd.conflicts.length > 0 || crd.live.state === "absent");
+  const command = buildApplyCommand(request, crdsToApply, installedCrds);
+  const isSafeToApply = command !== undefined && findCommandHarm(command.effect, undefined) === undefined;
+  return [
+    {
+      rule: applyConflict,
+      // Helm 3 skips a CRD that exists, and before the first install only a flag shows which Helm the pipeline has.
+      ...(passedFlags.includes("--server-side") ? { verdict: "fails" } : { verdict: "possiblyFails", severity: "warning" }),
+      operation: "Install",
+      detail: `Helm 4 applies the chart's crds/ over ${names}, where ${owners} set ${fields} differently`,
+      advice: isSafeToApply
+        ? "Apply the chart's CRDs yourself, then install with --skip-crds. To keep the cluster's, pass only that flag"
+        : "Install with --skip-crds, which keeps the cluster's CRDs and creates none",
+      command,
+      ...locateFirstCrd(request, conflictingCrds),
+    },
+  ];
+}
+
+/** The file of each CRD; undefined for one that is not on disk. */
+function findCrdFiles({ rendering }: PreflightRequest, crds: readonly SkippedCrd[]): readonly (string | undefined)[] {
+  const crdFiles = [...rendering.files].filter(([file]) => file.includes(`${path.sep}crds${path.sep}`));
+  return crds.map((crd) => crdFiles.find(([, text]) => text === crd.text)?.[0]);
+}
+
+function locateFirstCrd(request: PreflightRequest, crds: readonly SkippedCrd[]): Pick<UnitRuleFinding, "file" | "range"> {
+  const [[crd], [file]] = [crds, findCrdFiles(request, crds)];
+  if (crd === undefined || file === undefined) return {};
+  const start = Math.max(0, crd.text.indexOf(crd.key.name));
+  return { file, range: { start, end: start + crd.key.name.length } };
 }
 
 /** Memoized, because schemas are large and the comparison is repeated on each keystroke. */
@@ -64,12 +102,14 @@ const isChangedByChart = memoize((crd: ValueMap) =>
   }),
 );
 
-/** `files` are undefined for CRDs that are not on disk. */
 function buildApplyCommand(
-  { source, release, rendering, skippedCrds }: PreflightRequest,
-  files: readonly (string | undefined)[],
+  request: PreflightRequest,
+  wantedCrds: readonly SkippedCrd[],
+  allCrds: readonly SkippedCrd[],
 ): AdvisedCommand | undefined {
+  const { source, release, rendering } = request;
   if (source === undefined) return undefined;
+  const files = findCrdFiles(request, wantedCrds);
   const composeApply = (inputs: readonly string[]): string | undefined =>
     composeKubectlCommand({ source, namespace: undefined }, [
       ...["apply", "--server-side", "--force-conflicts"],
@@ -85,7 +125,7 @@ function buildApplyCommand(
     : [isShowable && chartArguments ? composeCommandLine(["helm", "show", "crds", ...chartArguments]) : undefined, composeApply(["-"])];
   // A file may hold further CRDs, and `helm show crds` prints all of them.
   const appliedTexts = new Set(localFiles.map((file) => rendering.files.get(file)));
-  const crds = skippedCrds.filter(({ text }) => !appliesFiles || appliedTexts.has(text)).map(toAppliedCrd);
+  const crds = allCrds.filter(({ text }) => !appliesFiles || appliedTexts.has(text)).map(toAppliedCrd);
   return toAdvisedCommand(source, "apply the CRDs", parts.includes(undefined) ? undefined : parts.join(" | "), { kind: "applyCrds", crds });
 }
 

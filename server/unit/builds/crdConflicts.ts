@@ -1,0 +1,48 @@
+/** Predicts the conflicts of a chart's `crds/`, which a first install by Helm 4 applies server-side over the cluster's CRDs. */
+
+import type { Conflict } from "../../../shared/apply/model.ts";
+import { predictApply } from "../../../shared/apply/predictApply.ts";
+import { memoize } from "../../../shared/fieldpath/collections.ts";
+import { isMap, type ValueMap } from "../../../shared/fieldpath/value.ts";
+import { isHelmManager } from "../../../shared/manifest/helmMetadata.ts";
+import type { LiveObject, Snapshot } from "../../../shared/ownership/snapshot.ts";
+import type { InstalledCrd } from "../../repository/deployers/public.ts";
+import { resolveObjectApplier, type SnapshotDependencies } from "../analysis/snapshots.ts";
+import type { UnitBuild } from "./builds.ts";
+import { listChartCrds, parseChartCrds } from "./chartCrds.ts";
+
+/** Empty unless the helm command installs the release server-side and without force. */
+export function listInstalledCrds(sources: SnapshotDependencies, build: UnitBuild): readonly InstalledCrd[] {
+  const { file, unit, rendering } = build;
+  if (unit.deployer !== undefined || rendering.helmMajor === 3 || listChartCrds(sources, build).length === 0) return [];
+  if (!isAppliedWithoutForce(sources, build)) return [];
+  return parseChartCrds(rendering.crds ?? []).map((crd) => {
+    const { key, value } = crd;
+    const live = sources.live.answer(file.target, key);
+    const kind = sources.kinds.getKindInfo(file.target, key.apiVersion, key.kind);
+    const isComparable = live.state === "live" && live.stale === undefined && isMap(value) && kind.schemaSource !== "deduced";
+    return { ...crd, live, conflicts: isComparable ? predictConflicts(value)(live.live)(kind) : [] };
+  });
+}
+
+/** Whether Helm applies the release's objects server-side and without force. Its output may also be piped into kubectl. */
+function isAppliedWithoutForce(sources: SnapshotDependencies, { file }: UnitBuild): boolean {
+  for (const yamlDocument of file.parts) {
+    const { objects, objectRanges } = sources.documentCache.summary(yamlDocument);
+    const [summary, range] = [objects[0], objectRanges[0]];
+    if (summary === undefined || range === undefined || summary.hook !== undefined) continue;
+    const applier = resolveObjectApplier(sources, { file, yamlDocument, objectIndex: 0, summary, range })?.applier;
+    return applier?.decided === true && isHelmManager(applier.manager) && applier.with === "server-side" && applier.force !== true;
+  }
+  return false;
+}
+
+/** Memoized, because schemas are large and the merge is repeated on each keystroke. */
+const predictConflicts = memoize((config: ValueMap) =>
+  memoize((live: LiveObject) =>
+    memoize(({ type, typeAt, resetFields }: Snapshot["kind"]): readonly Conflict[] => {
+      const outcome = predictApply({ live, config, type, typeAt, resetFields, manager: "helm", force: false, subresource: "" });
+      return outcome.verdict === "conflict" ? outcome.conflicts : [];
+    }),
+  ),
+);
