@@ -1,7 +1,7 @@
 /** Reads a manifest's context from disk: saved live objects, CRDs, and whether the file is applied directly. */
 
 import path from "node:path";
-import { getOrCompute } from "../../../shared/fieldpath/collections.ts";
+import { getOrCompute, memoize } from "../../../shared/fieldpath/collections.ts";
 import { stringAt, type Value } from "../../../shared/fieldpath/value.ts";
 import type { UndeployedFile } from "../../../shared/manifest/model.ts";
 import type { CustomKind } from "../../../shared/schema/fromCrd.ts";
@@ -136,10 +136,9 @@ export function createWorkspaceFiles(initialOptions: WorkspaceFilesOptions): Wor
   const explicitKindCache = new Map<string, CustomKind | undefined>();
   const listLiveGlobs = (): readonly string[] => options.liveGlobs.slice(0, maxSavedObjectGlobs);
   let savedLiveScope: GlobScope | undefined;
-  function isSavedLive(file: string): boolean {
-    savedLiveScope ??= { globs: listLiveGlobs(), roots: options.roots, allowedRoots: getConfiningRoots() };
-    return matchesAnyGlob(file, savedLiveScope);
-  }
+  const getSavedLiveScope = (): GlobScope =>
+    (savedLiveScope ??= { globs: listLiveGlobs(), roots: options.roots, allowedRoots: getConfiningRoots() });
+  const isSavedLive = (file: string): boolean => matchesAnyGlob(file, getSavedLiveScope());
   const index = createRepositoryIndex({
     getDeclarationReaders: () => options.deployers ?? [],
     kustomizations,
@@ -299,13 +298,17 @@ export function createWorkspaceFiles(initialOptions: WorkspaceFilesOptions): Wor
       const timeout = new Promise<undefined>((resolve) => setTimeout(() => resolve(undefined), options.isSavedTimeoutMs ?? 250));
       return (await Promise.race([content.catch(() => undefined), timeout])) === text;
     },
-    listGlobProblems: () =>
-      listLiveGlobs().flatMap((glob) => {
-        const reason = findGlobProblem(glob, options.roots, getConfiningRoots());
-        return reason === undefined ? [] : `fieldOwnership.live.files: ${glob.length > 60 ? `${glob.slice(0, 60)}…` : glob} ${reason}`;
-      }),
+    listGlobProblems: () => listGlobProblems(getSavedLiveScope()),
   };
 }
+
+/** Memoized, because the configuration of each of thousands of files includes these. */
+const listGlobProblems = memoize(({ globs, roots, allowedRoots }: GlobScope): readonly string[] =>
+  globs.flatMap((glob) => {
+    const reason = findGlobProblem(glob, roots, allowedRoots);
+    return reason === undefined ? [] : `fieldOwnership.live.files: ${glob.length > 60 ? `${glob.slice(0, 60)}…` : glob} ${reason}`;
+  }),
+);
 
 function isIndexedFileName(file: string): boolean {
   return /\.(?:ya?ml|gotmpl)$/.test(file) || kustomizationNames.includes(path.basename(file));

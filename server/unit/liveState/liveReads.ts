@@ -26,6 +26,9 @@ import {
   mergeIntoCachedAnswer,
 } from "./liveAnswers.ts";
 
+/** Without a reason, each of thousands of evictions would create an exception with a stack trace. */
+const evictionReason = new DOMException("The live object is no longer needed", "AbortError");
+
 export interface LiveObjectCache {
   /** Returns the cached answer; undefined until the object is requested. */
   answer(target: ClusterTarget, key: ObjectKey): LiveLookupResult | undefined;
@@ -224,7 +227,7 @@ export function createLiveObjectCache(
       for (const [id, read] of readsById) {
         if (ids.has(id)) continue;
         read.watch?.stop();
-        read.abortController.abort();
+        read.abortController.abort(evictionReason);
         readsById.delete(id);
         answersById.delete(id);
         readTimesById.delete(id);

@@ -3,6 +3,7 @@
  * folder settings. An untrusted workspace cannot choose a kubeconfig or context.
  * The kubectl equivalents are `--kubeconfig`, `--context`, `--namespace` and `--field-manager`.
  */
+import { memoize } from "../../../shared/fieldpath/collections.ts";
 import type { ConfiguredApplier } from "../../../shared/ownership/appliers/applier.ts";
 import type { RuleSuppression, SeverityByRuleCode, SeverityOrOff } from "../../../shared/ownership/snapshot.ts";
 import type { Settings } from "../../../shared/settings.ts";
@@ -112,14 +113,19 @@ function isSeverityOrOff(text: string): text is SeverityOrOff {
 }
 
 /** An ID that is equal for targets with the same cluster, user, namespace and origin. */
-export function getTargetId({ kubeconfig, context, namespace, chosenBy, insteadOf }: ClusterTarget): string {
+export const getTargetId: (target: ClusterTarget) => string = memoize(({ kubeconfig, context, namespace, chosenBy, insteadOf }) => {
   const choiceOrigin = insteadOf === undefined ? (chosenBy?.origin ?? "") : "chosen in the editor";
   return [kubeconfig ?? "", context ?? "", namespace ?? "", choiceOrigin].join("\n");
-}
+});
 
 /** Identifies an object in one API version, across clusters. */
 export type ClusterObjectId = string & { readonly brand: "ClusterObjectId" };
 
 export function getClusterObjectId(target: ClusterTarget, key: ObjectKey): ClusterObjectId {
-  return `${getTargetId(target)}\n${getVersionedId(key)}` as ClusterObjectId;
+  return getObjectIdsOf(target)(key);
 }
+
+/** Memoized, because each step of an object's analysis looks up its live object, and a new string must be hashed again. */
+const getObjectIdsOf = memoize((target: ClusterTarget) =>
+  memoize((key: ObjectKey) => `${getTargetId(target)}\n${getVersionedId(key)}` as ClusterObjectId),
+);
