@@ -73,7 +73,9 @@ export function listLeaveLinks(scope: FixScope, range: Range, fixes: readonly Fi
     if (!field?.isCertain) continue;
     // The link repeats the words of the advice above it.
     const isRemoval = finding.removalResult !== undefined && !needsIgnoreRule(snapshot, field.conflict);
-    return [{ title: leaveFieldLink, link: isRemoval ? "Remove the field" : leaveFieldLink }];
+    // In a values file, "the field" alone would be taken for the line under the pointer.
+    const removalLink = scope.build?.release === undefined ? "Remove the field" : "Remove the field from the chart";
+    return [{ title: leaveFieldLink, link: isRemoval ? removalLink : leaveFieldLink }];
   }
   return [];
 }
