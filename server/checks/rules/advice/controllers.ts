@@ -56,7 +56,8 @@ export function warnOfDroppedEdit(snapshot: Snapshot, conflict: FieldConflict, l
     ...leaving,
     advice: leaving.advice + warning,
     ...(forceOption !== undefined && { adviceWithoutForce: leaving.advice + reconfiguration }),
-    ...(leaving.removalResult !== undefined && { removalResult: leaving.removalResult + warning }),
+    // An overlay rebuilds the advice from this text, and could not take force back if that would damage another field.
+    ...(leaving.removalResult !== undefined && { removalResult: leaving.removalResult + reconfiguration }),
   };
 }
 

@@ -54,6 +54,12 @@ test.each([
   expect(firstAdvice).toMatch(advice);
 });
 
+test("the advice on an edited value names force only where it can be withheld", () => {
+  const committed = fromPlainJson({ spec: { replicas: 1 } });
+  const [finding] = checkSnapshot({ ...createReplicaConflict("manager=ci", "db-operator"), committed: () => [committed] });
+  for (const text of [finding?.removalResult, finding?.adviceWithoutForce]) expect(text).toMatch(/drops your edit: to keep it, configure/);
+});
+
 test("the role that the user sets decides", () => {
   const withRole = (manager: string, role: "controller" | "unknown"): Snapshot => {
     const snapshot = createReplicaConflict("manager=ci", manager);
