@@ -71,14 +71,26 @@ export function createNameDeduplicator(): (name: string) => string {
   };
 }
 
+const ownResults = Symbol("memoized results");
+
+/**
+ * Makes `memoize` store its results for a short-lived object in that object. A minor collection of V8 keeps all values of a WeakMap, so
+ * an object that one of its results refers to would otherwise stay until the next major one. A spread copy does not get the results.
+ */
+export function withOwnMemoizedResults<Key extends object>(key: Key): Key {
+  return Object.defineProperty(key, ownResults, { value: new Map() });
+}
+
 /** Caches a function's result per argument. The argument must be immutable; the result is garbage-collected with it. */
 export function memoize<Key extends object, Answer>(compute: (key: Key) => Answer): (key: Key) => Answer {
-  const resultsByKey = new WeakMap<Key, { readonly result: Answer }>();
+  const resultsByKey = new WeakMap<object, { readonly result: Answer }>();
   return (key) => {
-    const cached = resultsByKey.get(key);
+    const resultsOfKey = (key as { readonly [ownResults]?: Map<object, { readonly result: Answer }> })[ownResults];
+    const cached = resultsOfKey === undefined ? resultsByKey.get(key) : resultsOfKey.get(resultsByKey);
     if (cached !== undefined) return cached.result;
     const result = compute(key);
-    resultsByKey.set(key, { result });
+    if (resultsOfKey === undefined) resultsByKey.set(key, { result });
+    else resultsOfKey.set(resultsByKey, { result });
     return result;
   };
 }

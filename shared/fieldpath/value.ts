@@ -105,13 +105,14 @@ export function mapChildren(value: Value, transform: (child: Value) => Value): V
 /** Transforms the values of a map, and drops those that become undefined. Returns the same map if nothing changes. */
 export function mapValues(map: ValueMap, transform: (child: Value, key: string) => Value | undefined): ValueMap {
   let changedMap: Map<string, Value> | undefined;
-  for (const [key, child] of map) {
+  // Unlike a loop over the entries, `forEach` allocates no pairs.
+  map.forEach((child, key) => {
     const newChild = transform(child, key);
-    if (newChild === child) continue;
+    if (newChild === child) return;
     changedMap ??= new Map(map);
     if (newChild === undefined) changedMap.delete(key);
     else changedMap.set(key, newChild);
-  }
+  });
   return changedMap ?? map;
 }
 

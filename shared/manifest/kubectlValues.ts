@@ -2,7 +2,7 @@
  * Parses a file into the objects that kubectl would send, or the first reason why it refuses the file.
  * Counterpart in Go: cli-runtime's StreamVisitor and FlattenListVisitor.
  */
-import type { FieldPath } from "../fieldpath/pathElement.ts";
+import { type FieldPath, field } from "../fieldpath/pathElement.ts";
 import { printPath } from "../fieldpath/printPath.ts";
 import { isList, isMap, stringAt, type Value, valueAt } from "../fieldpath/value.ts";
 import { getOwnProperty } from "../schema/bundled.ts";
@@ -117,7 +117,7 @@ interface MetadataProblem {
  * and unknown fields pass. Counterpart in Go: cli-runtime's metadataValidatingDecoder with metav1.ObjectMeta.
  */
 export function findMetadataTypeError(object: Value): MetadataProblem | undefined {
-  return findShapeMismatch(object, typeAndObjectMetaShape, []);
+  return findShapeMismatch(object, typeAndObjectMetaShape);
 }
 
 /** A scalar's type, a list with the shape of its items, or a map with the shapes of its fields. The key `*` stands for any other. */
@@ -149,16 +149,23 @@ const typeAndObjectMetaShape: ExpectedJsonShape = {
   },
 };
 
-function findShapeMismatch(value: Value, shape: ExpectedJsonShape, path: FieldPath): MetadataProblem | undefined {
+function findShapeMismatch(value: Value, shape: ExpectedJsonShape): MetadataProblem | undefined {
   if (value === null) return undefined;
   if (typeof shape === "string")
-    return matchesScalarType(value, shape) ? undefined : { path, expectedType: descriptionsByScalarType[shape] };
-  if (Array.isArray(shape) ? !isList(value) : !isMap(value)) return { path, expectedType: Array.isArray(shape) ? "a list" : "a map" };
-  for (const { element, value: childValue } of listValueChildren(value, undefined)) {
-    const key = element.kind === "field" ? element.name : "";
-    const childShape = Array.isArray(shape) ? shape[0] : (getOwnProperty(shape, key) ?? shape["*"]);
-    const problem = childShape === undefined ? undefined : findShapeMismatch(childValue, childShape, [...path, element]);
-    if (problem !== undefined) return problem;
+    return matchesScalarType(value, shape) ? undefined : { path: [], expectedType: descriptionsByScalarType[shape] };
+  if (Array.isArray(shape)) {
+    if (!isList(value)) return { path: [], expectedType: "a list" };
+    for (const { element, value: item } of listValueChildren(value, undefined)) {
+      const problem = findShapeMismatch(item, shape[0]);
+      if (problem !== undefined) return { ...problem, path: [element, ...problem.path] };
+    }
+    return undefined;
+  }
+  if (!isMap(value)) return { path: [], expectedType: "a map" };
+  for (const key of value.keys()) {
+    const childShape = getOwnProperty(shape, key) ?? shape["*"];
+    const problem = childShape && findShapeMismatch(value.get(key) ?? null, childShape);
+    if (problem !== undefined) return { ...problem, path: [field(key), ...problem.path] };
   }
   return undefined;
 }

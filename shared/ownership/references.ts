@@ -125,6 +125,24 @@ export function hasLinks({ apiVersion, kind }: { readonly apiVersion: string; re
   return ["ConfigMap", "Secret", "Service"].includes(kind) || secretNameFieldsByKind.has(kind) || !!findTableEntry(apiVersion, kind);
 }
 
+/** All that the functions below read of a manifest. It is much smaller than the manifest's parse. */
+export interface ManifestLinks {
+  readonly references: readonly Reference[];
+  readonly offers: readonly Offer[];
+  readonly requestedNames: readonly string[];
+  readonly isReplicated: boolean;
+}
+
+/** Only an object that changes requests names, and finding them reads all of its spec. */
+export function readManifestLinks(manifest: Value, mayChange: boolean): ManifestLinks {
+  return {
+    references: listReferences(manifest),
+    offers: listOffers(manifest),
+    requestedNames: mayChange ? listRequestedNames(manifest) : [],
+    isReplicated: isReplicated(manifest),
+  };
+}
+
 export interface SelectedField {
   readonly value: Value;
   readonly pointer: string;
@@ -135,18 +153,32 @@ const stepsByPath = new Map<string, readonly string[]>();
 
 /** Lists the fields at a path such as "spec/ports/*". */
 export function selectFields(root: Value, path: string, rootPointer = ""): readonly SelectedField[] {
-  const steps = getOrCompute(stepsByPath, path, () => path.split("/"));
   const fields: SelectedField[] = [];
-  function visit(value: Value, pointer: string, depth: number): void {
-    const step = steps[depth];
-    if (step === undefined) fields.push({ value, pointer });
-    else if (step !== "*") {
-      const child = isMap(value) ? (value.get(step) ?? null) : null;
-      if (child !== null) visit(child, `${pointer}/${step}`, depth + 1);
-    } else if (isList(value)) for (const [index, item] of value.entries()) visit(item, `${pointer}/${index}`, depth + 1);
-  }
-  visit(root, rootPointer, 0);
+  collectFields(
+    root,
+    getOrCompute(stepsByPath, path, () => path.split("/")),
+    [rootPointer],
+    fields,
+  );
   return fields;
+}
+
+/** `segments` is the root's pointer and the steps that led to `value`. They are joined only for a match, since most paths have none. */
+function collectFields(value: Value, steps: readonly string[], segments: (string | number)[], fields: SelectedField[]): void {
+  const step = steps[segments.length - 1];
+  if (step === undefined) fields.push({ value, pointer: segments.join("/") });
+  else if (step !== "*") {
+    const child = isMap(value) ? (value.get(step) ?? null) : null;
+    if (child === null) return;
+    segments.push(step);
+    collectFields(child, steps, segments, fields);
+    segments.pop();
+  } else if (isList(value))
+    for (let index = 0; index < value.length; index++) {
+      segments.push(index);
+      collectFields(value[index] as Value, steps, segments, fields);
+      segments.pop();
+    }
 }
 
 /** A placeholder or an encrypted value is no name. */
@@ -208,12 +240,15 @@ export function listOffers(object: Value): readonly Offer[] {
     const name = readName(field?.value);
     return field && name ? [{ kind: offeredKind, namespace: undefined, name, pointer: field.pointer, ...facts }] : [];
   };
+  const ownOffer = toOffer(kind, ["metadata/name"], { parts: readParts(object) });
+  const secretNameFields = secretNameFieldsByKind.get(kind);
+  if (secretNameFields === undefined) return ownOffer;
   // cert-manager leaves its Secret behind, and so does an ExternalSecret that does not own it.
   const policy = stringAt(object, "spec", "target", "creationPolicy") ?? "Owner";
   const isKept = kind === "Certificate" || policy !== "Owner";
   return [
-    ...toOffer(kind, ["metadata/name"], { parts: readParts(object) }),
-    ...toOffer("Secret", secretNameFieldsByKind.get(kind) ?? [], {
+    ...ownOffer,
+    ...toOffer("Secret", secretNameFields, {
       isKept,
       parts: isKept ? undefined : readMadeKeys(object),
       ...((policy === "Merge" || policy === "None") && { nonCreatingPolicy: policy }),
@@ -299,7 +334,7 @@ export function listRequestedNames(object: Value): readonly string[] {
 }
 
 /** Whether a replicator copies what the object offers to other namespaces, also to those that are created later. */
-export function isReplicated(object: Value): boolean {
+function isReplicated(object: Value): boolean {
   return ["metadata", "spec/secretTemplate", "spec/template/metadata", "spec/target/template/metadata"]
     .flatMap((path) => selectFields(object, path))
     .some(({ value }) => hasMetadataKey(value, /reflection-auto-enabled|replicate-to|^kubed\./));

@@ -102,7 +102,8 @@ function maskSecretsInMapEntry(key: string, value: Value, digest: KeyedHashFunct
   if (key === lastAppliedAnnotation && typeof value === "string") return maskLastApplied(value, digest);
   if (isMap(value) && inSecretGenerator && key === "template") return maskSecretObject(value, digest, maskText);
   // Only Secrets have a stringData field, so mask it even if the object's kind is misspelled.
-  if (isMap(value) && /^stringdata$/i.test(key)) return maskValues(value, (text) => maskText(text, digest));
+  if (isMap(value) && key.length === "stringData".length && /^stringdata$/i.test(key))
+    return maskValues(value, (text) => maskText(text, digest));
   return maskNestedSecrets(value, digest, inSecretGenerator);
 }
 

@@ -77,6 +77,11 @@ class Parser {
   private parseNode(inBlock: boolean, allowsUnindentedList: boolean): YamlNode {
     const firstToken = this.scanner.peek();
     if (firstToken.kind === "alias") return this.parseAlias(this.scanner.next());
+    // Most nodes are scalars without an anchor or a tag.
+    if (firstToken.kind === "scalar") {
+      const { start, end, style, text } = this.scanner.next();
+      return { kind: "scalar", start, end, anchor: undefined, tag: undefined, uses: noUses, style, text };
+    }
     const properties = this.parseAnchorAndTag(firstToken.start);
     const token = this.scanner.peek();
     if (allowsUnindentedList && token.kind === "dash") return this.parseBlockList(properties, false);
@@ -154,8 +159,16 @@ class Parser {
     });
   }
 
-  /** Runs `parse` for a child of a collection and enforces the nesting limit. `step` is the child's key or index. */
-  private parseChild<T>(step: string | number, parse: () => T): T {
+  /** Parses a child of a collection. `step` is its key or index, and the other parameters are those of `parseNode`. */
+  private parseChild(step: string | number, inBlock: boolean, allowsUnindentedList: boolean): YamlNode {
+    this.enterChild(step);
+    const child = this.parseNode(inBlock, allowsUnindentedList);
+    this.path.pop();
+    return child;
+  }
+
+  /** Extends the path and enforces the nesting limit. */
+  private enterChild(step: string | number): void {
     this.path.push(step);
     if (this.path.length > maxNestingDepth) {
       const token = this.scanner.peek();
@@ -166,13 +179,10 @@ class Parser {
         token.end,
       );
     }
-    const child = parse();
-    this.path.pop();
-    return child;
   }
 
   private parseKey(inBlock: boolean): YamlNode {
-    return this.parseChild("?", () => this.parseNode(inBlock, inBlock));
+    return this.parseChild("?", inBlock, inBlock);
   }
 
   private parseBlockList(properties: NodeAnchorAndTag, isIndented: boolean): YamlNode {
@@ -183,9 +193,7 @@ class Parser {
       const isValueAbsent = isIndented
         ? this.isNextTokenOneOf("dash", "blockEnd")
         : this.isNextTokenOneOf("dash", "key", "value", "blockEnd");
-      const value = isValueAbsent
-        ? this.createOmittedValueNode(dash.end)
-        : this.parseChild(list.entries.length, () => this.parseNode(true, false));
+      const value = isValueAbsent ? this.createOmittedValueNode(dash.end) : this.parseChild(list.entries.length, true, false);
       list.entries.push({ start: dash.start, key: undefined, value, commaOffset: undefined });
       list.end = value.end;
     }
@@ -201,17 +209,15 @@ class Parser {
     for (;;) {
       const keyToken = this.scanner.next();
       // An array that grew by `push` has room for 17 entries, and most maps have two or three.
-      if (keyToken.kind === "blockEnd") return Object.assign(map, { entries: map.entries.slice() });
+      if (keyToken.kind === "blockEnd") {
+        map.entries = map.entries.slice();
+        return map;
+      }
       if (keyToken.kind !== "key") throw createUnexpectedTokenError(keyToken, "a key");
       const key = this.isNextTokenOneOf("key", "value", "blockEnd") ? this.createOmittedValueNode(keyToken.end) : this.parseKey(true);
-      let value = this.createOmittedValueNode(key.end);
-      if (this.isNextTokenOneOf("value")) {
-        const colon = this.scanner.next();
-        const isValueAbsent = this.isNextTokenOneOf("key", "value", "blockEnd");
-        value = isValueAbsent
-          ? this.createOmittedValueNode(colon.end)
-          : this.parseChild(describeKey(key), () => this.parseNode(true, true));
-      }
+      const colon = this.isNextTokenOneOf("value") ? this.scanner.next() : undefined;
+      const isValueAbsent = colon === undefined || this.isNextTokenOneOf("key", "value", "blockEnd");
+      const value = isValueAbsent ? this.createOmittedValueNode((colon ?? key).end) : this.parseChild(describeKey(key), true, true);
       map.entries.push({ start: keyToken.start, key, value, commaOffset: undefined });
       map.end = value.end;
     }
@@ -221,9 +227,9 @@ class Parser {
     const list = this.createCollectionNode("list", properties, true);
     this.parseEntriesUntil("flowListEnd", list, () => {
       const firstToken = this.scanner.peek();
-      const value = this.parseChild(list.entries.length, () =>
-        firstToken.kind === "key" ? this.parseSinglePairMap() : this.parseNode(false, false),
-      );
+      this.enterChild(list.entries.length);
+      const value = firstToken.kind === "key" ? this.parseSinglePairMap() : this.parseNode(false, false);
+      this.path.pop();
       return { start: value.start, key: undefined, value, commaOffset: undefined };
     });
     return list;
@@ -257,7 +263,7 @@ class Parser {
     const colon = this.scanner.next();
     const value = this.isNextTokenOneOf("comma", closingKind)
       ? this.createOmittedValueNode(colon.end)
-      : this.parseChild(describeKey(key), () => this.parseNode(false, false));
+      : this.parseChild(describeKey(key), false, false);
     return { start: keyToken.start, key, value, commaOffset: undefined };
   }
 
@@ -284,8 +290,8 @@ function describeBracket(openingToken: Token): string {
   return openingToken.kind === "flowListStart" ? "bracket" : "brace";
 }
 
-/** A collection node that is still being parsed, so its `end` is mutable. */
-type UnfinishedCollectionNode = CollectionNode & { end: number };
+/** A collection node that is still being parsed, so its `end` and `entries` are mutable. */
+type UnfinishedCollectionNode = CollectionNode & { end: number; entries: CollectionEntry[] };
 
 function describeKey(key: YamlNode): string {
   return key.kind === "scalar" ? key.text : "?";

@@ -210,7 +210,14 @@ export class Scanner {
     if (this.simpleKeys.inFlow || this.indent >= column) return;
     this.outerIndents.push(this.indent);
     this.indent = column;
-    this.tokens.splice(insertIndex, 0, { kind, start, end: start, text: "", style: "plain" });
+    this.insertEmptyToken(insertIndex, kind, start);
+  }
+
+  /** The place is nearly always just before the last token, where moving by hand is much faster than `splice`. */
+  private insertEmptyToken(index: number, kind: TokenKind, start: number): void {
+    const { tokens } = this;
+    for (let position = tokens.length; position > index; position--) tokens[position] = tokens[position - 1] as Token;
+    tokens[index] = { kind, start, end: start, text: "", style: "plain" };
   }
 
   private closeBlocksIndentedBeyond(column: number): void {
@@ -279,7 +286,7 @@ export class Scanner {
   private fetchValue(): void {
     const key = this.simpleKeys.current;
     if (key !== undefined && this.isPossibleKey(key)) {
-      this.tokens.splice(key.tokenIndex, 0, { kind: "key", start: key.start, end: key.start, text: "", style: "plain" });
+      this.insertEmptyToken(key.tokenIndex, "key", key.start);
       this.openBlockCollection(key.start - key.lineStart, "blockMapStart", key.tokenIndex, key.start);
       this.simpleKeys.clearCandidate();
       this.isSimpleKeyAllowed = false;
@@ -336,7 +343,7 @@ export class Scanner {
     const start = this.cursor.pos;
     const { text, end, endsOnNewLine } = scanPlainScalar(this.cursor, this.indent + 1, this.simpleKeys.inFlow);
     if (endsOnNewLine) this.isSimpleKeyAllowed = true;
-    if (hasTemplateControlLine(this.cursor.text.slice(start, end))) this.sawTemplateExpression = true;
+    if (text.includes("{{") && hasTemplateControlLine(this.cursor.text.slice(start, end))) this.sawTemplateExpression = true;
     this.pushToken("scalar", start, end, text);
   }
 }
@@ -435,7 +442,7 @@ const tagPattern: RegExp = new RegExp(`!(?:<(${tagCharacter}+)>|([\\w-]*!)(${tag
 
 /** Whether a plain scalar includes a line that only a template engine understands, such as `{{- include "labels" . | nindent 4 }}`. */
 function hasTemplateControlLine(scalar: string): boolean {
-  return scalar.includes("{{") && /^[ \t]*\{\{-?[ \t]*(?:if|else|end|range|with|define|block|include|template|toYaml|tpl)\b/m.test(scalar);
+  return /^[ \t]*\{\{-?[ \t]*(?:if|else|end|range|with|define|block|include|template|toYaml|tpl)\b/m.test(scalar);
 }
 
 /** The error for a character that cannot start any YAML token. */

@@ -271,12 +271,11 @@ async function planAfterClusterReads(
   options: PlanOptions,
   releaseReads: HelmReleaseReader,
 ): Promise<PredictedUnit> {
-  const waitUntilSettled = (): Promise<unknown> => Promise.all(uris.map((uri) => session.waitForLiveReads(uri)));
   const resumeSearches = options.readReleases && session.pauseReleaseSearches();
-  await waitUntilSettled();
+  await session.waitForAllLiveReads(uris);
   await releaseReads.loadLastReleaseManifests(session, uris);
   resumeSearches?.();
   // The field managers found in the first round may require further reads.
-  await waitUntilSettled();
+  await session.waitForAllLiveReads(uris);
   return session.planUnit(unit, uris, options);
 }

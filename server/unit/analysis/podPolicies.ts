@@ -19,6 +19,7 @@ import { hasSameElements } from "../../io/caching/graph.ts";
 import { resourcePolicyKinds } from "../liveState/resourcePolicies.ts";
 import type { SessionSources } from "../liveState/sources.ts";
 import type { ObjectSummary, OpenFile } from "../openFiles/openFile.ts";
+import { getNamespaceKey } from "../openFiles/targets.ts";
 import type { PlacementResolver } from "./placements.ts";
 import type { PruneAnalyzer } from "./pruning.ts";
 
@@ -50,7 +51,7 @@ export function collectPodPolicies(
   const ownAnswer = live.stored(target, summary.key);
   const isBase = "state" in ownAnswer && isSimulated(ownAnswer);
   const liveNamespace =
-    getUpToDateLiveObject(live.answer(target, { apiVersion: "v1", kind: "Namespace", namespace: undefined, name: namespace })) ??
+    getUpToDateLiveObject(live.answer(target, getNamespaceKey(namespace))) ??
     namespaces.findByName(target, namespace) ??
     (isBase ? crds.findNamespace(namespace) : undefined);
   const before = [

@@ -3,6 +3,7 @@
  * small enough to cache per object, so that nothing is recomputed while they are unchanged.
  */
 
+import { withOwnMemoizedResults } from "../../../shared/fieldpath/collections.ts";
 import { stringAt, type Value } from "../../../shared/fieldpath/value.ts";
 import type { ManifestObject } from "../../../shared/manifest/model.ts";
 import { type Applier, getUpToDateLiveObject, type LiveLookupResult, type Snapshot } from "../../../shared/ownership/snapshot.ts";
@@ -261,7 +262,7 @@ export function buildSnapshot(
     facts.installsCrdFirst && answer.state === "noSuchKind"
       ? { state: "absent", source: answer.source }
       : ignoreOwnersUnlessServerSide(answer, applier);
-  return {
+  return withOwnMemoizedResults<Snapshot>({
     document,
     object:
       renderFacts?.unsetVariables !== undefined || hasDeployerVariables(sources, file, manifestObject)
@@ -291,7 +292,7 @@ export function buildSnapshot(
       "live" in effectiveAnswer
         ? findOtherTrackingUnit(fallBackToOnlyController(live, file, facts.config), effectiveAnswer.live)
         : undefined,
-  };
+  });
 }
 
 function findInLastRelease(

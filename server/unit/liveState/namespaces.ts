@@ -7,7 +7,13 @@
 import { stringAt, type Value } from "../../../shared/fieldpath/value.ts";
 import { getUpToDateLiveObject, type LiveLookupResult, type Snapshot } from "../../../shared/ownership/snapshot.ts";
 import type { ClusterTarget } from "../../io/cluster/ports.ts";
-import { type ClusterObjectId, type ClusterObjectKey, getClusterObjectId } from "../openFiles/targets.ts";
+import {
+  type ClusterObjectId,
+  type ClusterObjectKey,
+  getClusterObjectId,
+  getNamespaceKey,
+  withoutNamespace,
+} from "../openFiles/targets.ts";
 import type { SessionEnvironment } from "./environment.ts";
 import { createLiveObjectCache } from "./liveReads.ts";
 import type { LiveObjectStore } from "./liveStore.ts";
@@ -76,11 +82,8 @@ export function createNamespaceChecker(
   };
 }
 
-function toNamespaceKey({ kubeconfig, context }: ClusterTarget, name: string): ClusterObjectKey {
-  return {
-    target: { kubeconfig, context, namespace: undefined },
-    key: { apiVersion: "v1", kind: "Namespace", namespace: undefined, name },
-  };
+function toNamespaceKey(target: ClusterTarget, name: string): ClusterObjectKey {
+  return { target: withoutNamespace(target), key: getNamespaceKey(name) };
 }
 
 function findNamespaceProblem(answer: LiveLookupResult): Snapshot["namespaceProblem"] {

@@ -3,6 +3,7 @@
  * forbidden list is not repeated.
  */
 
+import { memoize } from "../../../shared/fieldpath/collections.ts";
 import { equalValues } from "../../../shared/fieldpath/compare.ts";
 import type { Value } from "../../../shared/fieldpath/value.ts";
 import type { ClusterTarget, ObjectList } from "../../io/cluster/ports.ts";
@@ -25,10 +26,12 @@ type ResourcePolicyKind = (typeof resourcePolicyKinds)[number];
 
 const timeoutMs = 10_000;
 
+const getClusterId = memoize((target: ClusterTarget) => getTargetId({ ...target, namespace: undefined }));
+
 export function createResourcePolicyStore({ graph, clusters, now }: SessionEnvironment): ResourcePolicyStore {
   const listsById = graph.createInputTable<readonly Value[]>(equalValues);
   const readsById = new Map<string, { readonly done: Promise<void>; startedAt: number }>();
-  const getId = (target: ClusterTarget, namespace: string, kind: string): string => `${getTargetId({ ...target, namespace })} ${kind}`;
+  const getId = (target: ClusterTarget, namespace: string, kind: string): string => `${getClusterId(target)} ${namespace} ${kind}`;
 
   const serverMinorsById = graph.createInputTable<number>((a, b) => a === b);
   let clearCount = 0;

@@ -12,6 +12,7 @@ import { parseDocument } from "../../../shared/manifest/parseDocument.ts";
 import { nameContainsPlaceholder } from "../../../shared/manifest/placeholders.ts";
 import { readPrintedDocument } from "../../../shared/manifest/printedDocument.ts";
 import { describeHelmOrArgoHook } from "../../../shared/ownership/deployers.ts";
+import { readManifestLinks } from "../../../shared/ownership/references.ts";
 import { maskSecret, mentionsSecretKind } from "../../../shared/ownership/secrets.ts";
 import { findBundledKind } from "../../../shared/schema/bundled.ts";
 import { readCrdKindNames } from "../../../shared/schema/fromCrd.ts";
@@ -48,6 +49,8 @@ export interface DocumentCache {
   getDocumentToAnalyze(yamlDocument: YamlDocument): YamlDocument;
   /** Returns every declaration of the object `id` in these documents, in text order. */
   findObjectValues(yamlDocuments: readonly YamlDocument[], id: VersionedId): readonly Value[];
+  /** Drops a file's parses, and keeps the links of its objects. For a batch run with more documents than stay parsed. */
+  dropParses(file: OpenFile): void;
   /** Call on every edit: only single edits reveal what is being typed. Long texts are skipped. */
   onEdit(file: OpenFile): void;
   /** Keeps analyzing the previous version of these half-typed documents until typing pauses. */
@@ -173,6 +176,13 @@ export function createDocumentCache(graph: IncrementalGraph, recoversFromSyntaxE
           .objects.filter((_, objectIndex) => objects[objectIndex]?.id === id)
           .map(({ value }) => value);
       });
+    },
+    dropParses({ parts }) {
+      for (const yamlDocument of parts) {
+        const document = parseCache.peek(yamlDocument);
+        if (document !== undefined) yamlDocument.links = document.objects.map(({ value }) => readManifestLinks(value, true));
+        parseCache.delete(yamlDocument);
+      }
     },
     onEdit({ parts }) {
       for (const yamlDocument of parts)

@@ -10,6 +10,7 @@ import { copyText, findDocumentStarts } from "../../../shared/manifest/documents
 import type { ApplyDirectiveComments, ManifestDocument, ManifestObject, Range } from "../../../shared/manifest/model.ts";
 import { parseDirectiveComments } from "../../../shared/manifest/parseDocument.ts";
 import type { ConfiguredApplier } from "../../../shared/ownership/appliers/applier.ts";
+import type { ManifestLinks } from "../../../shared/ownership/references.ts";
 import type { RenderFacts } from "../../../shared/ownership/renderFacts.ts";
 import type { ManagerNameSettings, RuleSuppression, SeverityByRuleCode, Snapshot } from "../../../shared/ownership/snapshot.ts";
 import type { Derived, GraphInput, IncrementalGraph } from "../../io/caching/graph.ts";
@@ -37,6 +38,8 @@ export interface YamlDocument {
   printedValue?: Value | undefined;
   /** A summary of the content, which outlives the cached parse. */
   summary?: DocumentSummary | undefined;
+  /** The links of each object. Set when a batch run drops the parse early, so that relating the objects needs no second one. */
+  links?: readonly ManifestLinks[];
 }
 
 export interface LastValidParse {

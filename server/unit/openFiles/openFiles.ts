@@ -7,7 +7,7 @@ import type { DeployerObject, FileRole, ResolvedProjectConfig, WorkspaceFiles } 
 import { getControllerKey, getSettingsObjectKeys, listNamesakeAncestors } from "../../repository/deployers/public.ts";
 import type { SourceFile } from "../types/session.ts";
 import { type FileConfig, OpenFile } from "./openFile.ts";
-import { type ClusterObjectKey, getTargetId, type TargetResolver } from "./targets.ts";
+import { type ClusterObjectKey, getTargetId, type TargetResolver, withoutNamespace } from "./targets.ts";
 
 export interface OpenFiles {
   get(uri: string): OpenFile | undefined;
@@ -142,6 +142,6 @@ function isSameFileConfig(oldConfig: FileConfig, newConfig: FileConfig): boolean
   return hasSameElements(oldConfig.deployers, newConfig.deployers) && isSameJson(oldConfig, newConfig);
 }
 
-function getClusterId({ target: { kubeconfig, context } }: OpenFile): string {
-  return getTargetId({ kubeconfig, context, namespace: undefined });
+function getClusterId({ target }: OpenFile): string {
+  return getTargetId(withoutNamespace(target));
 }

@@ -3,11 +3,13 @@
  * folder settings. An untrusted workspace cannot choose a kubeconfig or context.
  * The kubectl equivalents are `--kubeconfig`, `--context`, `--namespace` and `--field-manager`.
  */
-import { memoize } from "../../../shared/fieldpath/collections.ts";
+
+import { getOrCompute, memoize } from "../../../shared/fieldpath/collections.ts";
 import type { ConfiguredApplier } from "../../../shared/ownership/appliers/applier.ts";
 import type { RuleSuppression, SeverityByRuleCode, SeverityOrOff } from "../../../shared/ownership/snapshot.ts";
 import type { Settings } from "../../../shared/settings.ts";
 import type { IncrementalGraph } from "../../io/caching/graph.ts";
+import { LRUCache } from "../../io/caching/lruCache.ts";
 import type { ClusterTarget, ObjectKey } from "../../io/cluster/ports.ts";
 import { isWithin, type ResolvedProjectConfig } from "../../io/files/public.ts";
 import { getVersionedId } from "../../repository/deployers/public.ts";
@@ -118,6 +120,13 @@ export const getTargetId: (target: ClusterTarget) => string = memoize(({ kubecon
   return [kubeconfig ?? "", context ?? "", namespace ?? "", choiceOrigin].join("\n");
 });
 
+/** The target's cluster alone. Memoized, so that its ID is too. */
+export const withoutNamespace: (target: ClusterTarget) => ClusterTarget = memoize(({ kubeconfig, context }) => ({
+  kubeconfig,
+  context,
+  namespace: undefined,
+}));
+
 /** Identifies an object in one API version, across clusters. */
 export type ClusterObjectId = string & { readonly brand: "ClusterObjectId" };
 
@@ -129,3 +138,10 @@ export function getClusterObjectId(target: ClusterTarget, key: ObjectKey): Clust
 const getObjectIdsOf = memoize((target: ClusterTarget) =>
   memoize((key: ObjectKey) => `${getTargetId(target)}\n${getVersionedId(key)}` as ClusterObjectId),
 );
+
+/** The key of a Namespace. It keeps its identity, since all objects in the namespace ask for its ID. */
+export function getNamespaceKey(name: string): ObjectKey {
+  return getOrCompute(namespaceKeysByName, name, () => ({ apiVersion: "v1", kind: "Namespace", namespace: undefined, name }));
+}
+
+const namespaceKeysByName = new LRUCache<string, ObjectKey>({ max: 256 });

@@ -2,15 +2,20 @@
 
 import { fieldPath } from "../../../shared/fieldpath/pathElement.ts";
 import { stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
+import type { DocumentText } from "../../../shared/manifest/documents.ts";
 import { findFieldLocations } from "../../../shared/manifest/locate.ts";
-import { shiftRange } from "../../../shared/manifest/model.ts";
+import { type Range, shiftRange } from "../../../shared/manifest/model.ts";
+import { parseDocument } from "../../../shared/manifest/parseDocument.ts";
 import type { FindingStatement, Severity } from "../../../shared/ownership/finding.ts";
+import { type ManifestLinks, readManifestLinks } from "../../../shared/ownership/references.ts";
 import { getUpToDateLiveObject, type LiveSource } from "../../../shared/ownership/snapshot.ts";
+import type { SchemaType } from "../../../shared/schema/model.ts";
 import { jsonPointerToFieldPath } from "../../../shared/typed/atPath.ts";
 import { createFindingUnlessSuppressed, type UnitRule } from "../../checks/rules/public.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";
 import type { SequenceStep } from "../../repository/deployers/public.ts";
 import type { UnitBuild } from "../builds/builds.ts";
+import { maskDocumentSecrets } from "../openFiles/documentCache.ts";
 import type { LocatedObject, OpenFile } from "../openFiles/openFile.ts";
 import type { ObjectFinding, PlanFinding } from "../types/findings.ts";
 import type { FieldSite } from "../types/links.ts";
@@ -29,6 +34,7 @@ export interface LinkedObject {
   getLive(): Value | undefined;
   /** Null for an object that the unit no longer has. */
   getManifest(): Value;
+  getLinks(isChanged: boolean): ManifestLinks;
   getStep(): SequenceStep;
   /** The object after the apply, with what other managers keep. */
   predictResult(): Value | undefined;
@@ -65,25 +71,27 @@ export function linkObjects(
 
     function locate(pointer: string): FieldSite {
       const { type } = kinds.getKindInfo(file.target, planned.object.apiVersion, planned.object.kind);
-      const path = jsonPointerToFieldPath(getManifest() ?? getLive() ?? null, pointer, type);
-      const common = { path, levels: file.levels, ignores: file.ignores };
-      if (build === undefined) {
-        const object = located && parse(located);
-        const [field, start = 0] = [object && findFieldLocations(object, path, type).at(-1), located?.yamlDocument.start];
-        const range = field ? shiftRange(field.key ?? field.value, start) : planned.range;
-        return { ...common, file: getPlanFileName(file), text: file.text, range, value: field && shiftRange(field.value, start) };
+      const settings = { levels: file.levels, ignores: file.ignores };
+      const plainFile = { ...settings, file: getPlanFileName(file), text: file.text };
+      if (build === undefined && located !== undefined) {
+        const { text, start } = located.yamlDocument;
+        return locateLazily(plainFile, { text, start }, { objectIndex: located.objectIndex, pointer, type, objectRange: planned.range });
       }
+      const path = jsonPointerToFieldPath(getManifest() ?? getLive() ?? null, pointer, type);
+      if (build === undefined) return { ...plainFile, path, range: planned.range, value: undefined };
       const origin = rendered?.sources.get(pointer);
       const field = origin && !build.rendering.outside?.has(origin.file) ? origin : undefined;
       const { file: sourceFile, range } = field ? { file: field.file, range: field.key ?? field.value } : planned;
       const text = build.rendering.files.get(sourceFile) ?? "";
-      return { ...common, file: sourceFile, text, range, value: field?.isDeclaration ? undefined : field?.value };
+      return { ...settings, path, file: sourceFile, text, range, value: field?.isDeclaration ? undefined : field?.value };
     }
 
     return {
       ...{ planned, file, build, source, getLive, getManifest, locate },
       key: { ...planned.object, namespace },
       isAbsent: status.state === "absent",
+      getLinks: (isChanged) =>
+        (rendered ? undefined : located?.yamlDocument.links?.[located.objectIndex]) ?? readManifestLinks(getManifest(), isChanged),
       getStep: () =>
         (step ??= {
           object: planned.object,
@@ -102,6 +110,39 @@ export function linkObjects(
         ),
     };
   });
+}
+
+interface FieldQuery {
+  readonly objectIndex: number;
+  readonly pointer: string;
+  readonly type: SchemaType;
+  /** Stands in for a field that is not written. */
+  readonly objectRange: Range;
+}
+
+/** Few references get a finding, so a field's document is parsed only when its place is read. The site holds nothing of the session. */
+function locateLazily(file: Omit<FieldSite, "path" | "range" | "value">, document: DocumentText, query: FieldQuery): FieldSite {
+  let place: Pick<FieldSite, "path" | "range" | "value"> | undefined;
+  function findPlace({ objectIndex, pointer, type, objectRange }: FieldQuery): NonNullable<typeof place> {
+    const object = maskDocumentSecrets(parseDocument(document.text)).objects[objectIndex];
+    const path = jsonPointerToFieldPath(object?.value ?? null, pointer, type);
+    const field = object && findFieldLocations(object, path, type).at(-1);
+    if (field === undefined) return { path, range: objectRange, value: undefined };
+    return { path, range: shiftRange(field.key ?? field.value, document.start), value: shiftRange(field.value, document.start) };
+  }
+  const getPlace = (): NonNullable<typeof place> => (place ??= findPlace(query));
+  return {
+    ...file,
+    get path() {
+      return getPlace().path;
+    },
+    get range() {
+      return getPlace().range;
+    },
+    get value() {
+      return getPlace().value;
+    },
+  };
 }
 
 /** Creates a finding at a field; undefined if the user has suppressed it. */

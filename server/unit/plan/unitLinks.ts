@@ -8,10 +8,8 @@ import type { Value } from "../../../shared/fieldpath/value.ts";
 import {
   hasLinks,
   isOperated,
-  isReplicated,
   listOffers,
   listReferences,
-  listRequestedNames,
   type Offer,
   type Reference,
   type Target,
@@ -97,8 +95,8 @@ function readObjectLinks(object: LinkedObject, objects: readonly LinkedObject[],
   if (key.kind === "Job" && !isChanged) return own;
   if (!hasLinks(key) && !(isChanged && isOperated(key))) return own;
 
-  const [manifest, liveObject] = [object.getManifest(), object.getLive()];
-  const [writtenOffers, liveOffers] = [readOffers(manifest), readOffers(liveObject)];
+  const [written, liveObject] = [object.getLinks(isChanged), object.getLive()];
+  const [writtenOffers, liveOffers] = [written.offers.map(inNamespace), readOffers(liveObject)];
   const isMissingFrom = (offers: readonly Offer[], former: Offer): boolean => {
     const offer = offers.find((candidate) => getReferentId(candidate) === getReferentId(former));
     const names = new Set(offer?.parts?.names ?? former.parts?.names);
@@ -106,18 +104,19 @@ function readObjectLinks(object: LinkedObject, objects: readonly LinkedObject[],
   };
   // A key that the manifest lacks may stay, because another manager sets it.
   const dropsAny = liveOffers.some((offer) => isMissingFrom(writtenOffers, offer));
-  const result = dropsAny && isChanged ? object.predictResult() : dropsAny ? liveObject : manifest;
-  const offers = readOffers(result ?? manifest).map((offer) =>
-    result !== undefined && isKnown(offer.parts?.pointer ?? "") && planned.action !== "notChecked" ? offer : { ...offer, parts: undefined },
+  const result = !dropsAny ? undefined : isChanged ? object.predictResult() : liveObject;
+  const arePartsKnown = (!dropsAny || result !== undefined) && planned.action !== "notChecked";
+  const offers = (result === undefined ? writtenOffers : readOffers(result)).map((offer) =>
+    arePartsKnown && isKnown(offer.parts?.pointer ?? "") ? offer : { ...offer, parts: undefined },
   );
   const formerOffers = liveOffers.filter((offer) => isKnown(offer.pointer) && isMissingFrom(offers, offer));
 
   const identify = (reference: Reference): string => `${getReferentId(reference)}\n${reference.part?.name}`;
-  const listNeeded = (value: Value | undefined): readonly Reference[] =>
-    listReferences(value ?? null).flatMap((reference) => (reference.isOptional ? [] : inNamespace(reference)));
-  const liveIds = new Set(listNeeded(liveObject).map(identify));
+  const listNeeded = (all: readonly Reference[]): readonly Reference[] =>
+    all.flatMap((reference) => (reference.isOptional ? [] : inNamespace(reference)));
+  const liveIds = new Set(written.references.length === 0 ? [] : listNeeded(listReferences(liveObject ?? null)).map(identify));
   const isCompared = isChanged && (liveObject !== undefined || object.isAbsent);
-  const references = listNeeded(manifest)
+  const references = listNeeded(written.references)
     .filter(({ pointer, part }) => isKnown(pointer) && isKnown(part?.pointer ?? pointer))
     .map((reference) => ({
       ...reference,
@@ -132,6 +131,6 @@ function readObjectLinks(object: LinkedObject, objects: readonly LinkedObject[],
       ...offer,
       site: locate(writtenOffers.find((one) => getReferentId(one) === getReferentId(offer))?.parts?.pointer ?? offer.pointer),
     })),
-    requestedNames: [...(isChanged ? listRequestedNames(manifest) : []), ...(isReplicated(manifest) ? offers.map(({ name }) => name) : [])],
+    requestedNames: [...(isChanged ? written.requestedNames : []), ...(written.isReplicated ? offers.map(({ name }) => name) : [])],
   };
 }

@@ -48,7 +48,7 @@ type ObjectPosition = RenderedFieldPosition | Pick<RenderedFieldPosition, "objec
 
 export function createQueryContext(options: QueriesOptions): QueryContext {
   const { analysis, builds, changeEvents, waitUntilReady } = options;
-  const { openFiles, documentCache, updateClock, keepsFresh, debounceMs } = options.sources;
+  const { openFiles, documentCache, updateClock, keepsFresh, isBatch, debounceMs } = options.sources;
   /** The idle time after which typing counts as paused. */
   const typingPauseMs = keepsFresh ? 2 * debounceMs : 0;
 
@@ -58,11 +58,12 @@ export function createQueryContext(options: QueriesOptions): QueryContext {
   }
 
   async function analyzeWithoutWaiting(uri: string, isTypingFinished: boolean): Promise<OpenFile | undefined> {
-    updateClock();
+    // Each step of the clock would make a long batch run check all its results again.
+    if (!isBatch) updateClock();
     const file = openFiles.get(uri);
     if (file !== undefined) await analyzeFile(file, isTypingFinished);
     if (openFiles.get(uri) !== file || file === undefined) return undefined;
-    changeEvents.markDelivered(file);
+    if (!isBatch) changeEvents.markDelivered(file);
     return file;
   }
 

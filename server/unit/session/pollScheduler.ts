@@ -30,6 +30,8 @@ export interface PollScheduler {
   isVisible(file: OpenFile): boolean;
   /** A CRD can change without any object changing. */
   revalidateVisibleSchemas(): void;
+  /** Requests the file's own objects without waiting for them, in a batch run. Returns false if none needed a read. */
+  startReads(file: OpenFile): boolean;
   /** Runs the scheduled reads now, or else reads all unread objects, and waits for the responses. */
   flushReads(file: OpenFile): Promise<void>;
   /** Cancels the file's scheduled reads. */
@@ -81,14 +83,21 @@ export function createPollScheduler(
     return [...new Map(eagerObjects.map((object) => [object.id, object])).values()];
   }
 
-  /**
-   * A large batch run has dropped a file's parse by the time that all files have their live objects. A file that needs no read is
-   * therefore analyzed right after its first parse.
-   */
-  function analyzeWhileParsed(file: OpenFile, ageMs: number): void {
-    isLargeBatch ??= openFiles.listAll().length > maxBatchDocuments / 2;
-    if (!isLargeBatch || file.parts.some(({ summary }) => summary !== undefined)) return;
-    if (!listEagerlyReadObjects(file).some(({ key }) => live.needsRead(file.target, key, ageMs))) analysis.getFileAnalysis(file);
+  const listOwnReadKeys = (file: OpenFile): readonly ObjectKey[] =>
+    [...listEagerlyReadObjects(file), ...listDeployerObjects(file)].map(({ key }) => key);
+
+  function startReads(file: OpenFile): boolean {
+    const isFirstParse = file.parts.some(({ summary }) => summary === undefined);
+    const dueKeys = listOwnReadKeys(file).filter((key) => live.needsRead(file.target, key, Number.POSITIVE_INFINITY));
+    for (const key of dueKeys) void live.fetch(file.target, key);
+    isLargeBatch ??= openFiles.listAll().reduce((count, { parts }) => count + parts.length, 0) > maxBatchDocuments;
+    if (isLargeBatch && isFirstParse && file.rendered === undefined) {
+      // The parse would not last until all files have their live objects, so a file that needs no read is analyzed now.
+      if (dueKeys.length === 0) analysis.getFileAnalysis(file);
+      // A parse that is dropped at once costs the garbage collector far less than one that is evicted later.
+      documentCache.dropParses(file);
+    }
+    return dueKeys.length > 0;
   }
 
   async function readLiveObjects(file: OpenFile, ageMs: number, isWanted = (_: LiveLookupResult): boolean => true): Promise<void> {
@@ -100,8 +109,7 @@ export function createPollScheduler(
       await Promise.all(keys.map((key) => live.getPendingRead(file.target, key)));
     };
     if (isVisible(file)) {
-      if (isBatch) analyzeWhileParsed(file, ageMs);
-      await fetchDueObjects([...listEagerlyReadObjects(file), ...listDeployerObjects(file)].map(({ key }) => key));
+      await fetchDueObjects(listOwnReadKeys(file));
       await sources.placements.matchContext(file);
       await namespaces.fetch(listEagerReadKeys(file), ageMs);
       await Promise.all([pruning.render(file), fetchReleaseRevisions(sources, builds, file)]);
@@ -156,9 +164,9 @@ export function createPollScheduler(
     : [];
 
   function scheduleLiveReads(file: OpenFile, maxAgeMs: number): void {
-    // However long a batch run takes, its answers do not expire.
-    const ageMs = isBatch && maxAgeMs > 0 ? Number.POSITIVE_INFINITY : maxAgeMs;
-    const minAgeMs = Math.min(ageMs, scheduledReadsByFile.get(file)?.ageMs ?? ageMs);
+    // A batch run reads only when it waits for the answers. However long it takes, they do not expire.
+    if (isBatch) return;
+    const minAgeMs = Math.min(maxAgeMs, scheduledReadsByFile.get(file)?.ageMs ?? maxAgeMs);
     cancel(file);
     const delayMs = Math.max(0, file.editedAt + sources.debounceMs - performance.now());
     const timer = setTimeout(() => {
@@ -174,6 +182,7 @@ export function createPollScheduler(
 
   return {
     cancel,
+    startReads,
     scheduleLiveReads,
     scheduleAllLiveReads,
     isVisible,

@@ -4,6 +4,7 @@
  * state is dropped.
  */
 
+import { setImmediate } from "node:timers/promises";
 import { isSameJson } from "../../io/caching/graph.ts";
 import { createFileAnalyzer } from "../analysis/analysis.ts";
 import { type ChangeEvents, createChangeEvents } from "../analysis/changeEvents.ts";
@@ -220,10 +221,42 @@ function createSettingHandlers({ sources, refresher, scheduler, filesChanged }: 
   };
 }
 
-function createWaits(parts: SessionParts): Pick<SessionHost, "hasLiveObjects" | "whenFilesAreRead" | "waitForLiveReads"> {
+/** A waiting file holds several promises and closures. With thousands at once, collecting them takes longer than the analysis. */
+const maxWaitingFiles = 512;
+
+type Waits = Pick<UnitSession, "hasLiveObjects" | "whenFilesAreRead" | "waitForLiveReads" | "waitForAllLiveReads">;
+
+function createWaits(parts: SessionParts): Waits {
   const { sources, analysis, builds, refresher, scheduler } = parts;
   const { files: disk, targets, openFiles, clusters, kinds, crds } = sources;
+
+  async function waitForLiveReads(uri: string): Promise<void> {
+    if (refresher.isRenderScheduled()) refresher.renderNow();
+    // In a large workspace, a file's deployer may be discovered late.
+    await refresher.whenIdle();
+    await crds.whenScansFinish();
+    const file = openFiles.get(uri);
+    if (file !== undefined) await scheduler.flushReads(file);
+    // A file's builds are known only after the disk scan and the reads above have finished.
+    for (const build of file === undefined ? [] : builds.listAllBuilds(file)) await scheduler.flushReads(build.file);
+    await kinds.whenRequestsFinish();
+    await crds.whenScansFinish();
+    if (file !== undefined) await analysis.bringUpToDate(file);
+  }
+
   return {
+    waitForLiveReads,
+    async waitForAllLiveReads(uris) {
+      await refresher.whenIdle();
+      const length = Math.ceil(uris.length / maxWaitingFiles);
+      const groups = Array.from({ length }, (_, index) => uris.slice(index * maxWaitingFiles, (index + 1) * maxWaitingFiles));
+      for (const group of groups) {
+        const startedCount = group.flatMap((uri) => openFiles.get(uri) ?? []).filter(scheduler.startReads).length;
+        // Reads share a LIST only if they start in one turn of the event loop. Without any, other work may have a turn.
+        if (startedCount === 0 && groups.length > 1) await setImmediate();
+      }
+      for (const group of groups) await Promise.all(group.map(waitForLiveReads));
+    },
     async hasLiveObjects(file, rules) {
       await refresher.whenIdle();
       if (disk.hasSavedLiveObjects()) return true;
@@ -234,19 +267,6 @@ function createWaits(parts: SessionParts): Pick<SessionHost, "hasLiveObjects" | 
       await refresher.whenIdle();
       if (!disk.index.hasCompletedFirstScan()) await crds.whenScansFinish();
       await refresher.whenIdle();
-    },
-    async waitForLiveReads(uri) {
-      if (refresher.isRenderScheduled()) refresher.renderNow();
-      // In a large workspace, a file's deployer may be discovered late.
-      await refresher.whenIdle();
-      await crds.whenScansFinish();
-      const file = openFiles.get(uri);
-      if (file !== undefined) await scheduler.flushReads(file);
-      // A file's builds are known only after the disk scan and the reads above have finished.
-      for (const build of file === undefined ? [] : builds.listAllBuilds(file)) await scheduler.flushReads(build.file);
-      await kinds.whenRequestsFinish();
-      await crds.whenScansFinish();
-      if (file !== undefined) await analysis.bringUpToDate(file);
     },
   };
 }

@@ -123,7 +123,7 @@ export interface LocatedHover {
 }
 
 /** The short-lived session in which a service plans a unit. */
-export interface PlanningSession extends UnitPlanner, Pick<SessionHost, "open" | "waitForLiveReads" | "dispose"> {}
+export interface PlanningSession extends UnitPlanner, Pick<SessionHost, "open" | "dispose"> {}
 
 /** Tells a session what has changed. */
 export interface SessionHost {
@@ -172,6 +172,8 @@ export interface UnitPlanner {
   fetchLiveObject(file: string, key: ObjectKey): Promise<LiveLookupResult>;
   /** Holds back the search of all kinds for a release's objects, until the returned function is called. `readRelease` makes it needless. */
   pauseReleaseSearches(): () => void;
+  /** Like `SessionHost.waitForLiveReads`, for all files of a unit. */
+  waitForAllLiveReads(uris: readonly string[]): Promise<void>;
   /** Predicts a unit that consists of these open files and renderings. */
   planUnit(unit: ApplyUnit, uris: readonly string[], options: PlanOptions): Promise<PredictedUnit>;
   /**

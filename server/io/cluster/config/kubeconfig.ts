@@ -64,6 +64,8 @@ export interface KubeconfigEnvironment {
   /** The folder in which a pod's service account is mounted. */
   readonly serviceAccount: string;
   readonly impersonation?: Impersonation | undefined;
+  /** How long a resolved target is used without another look at the files. By default they are checked for each request. */
+  readonly recheckIntervalMs?: number;
 }
 
 interface CachedKubeconfig {
@@ -100,7 +102,20 @@ export function createKubeconfigResolver(environment: KubeconfigEnvironment): Ku
     return loadResult;
   }
 
+  let lastResolution:
+    | { readonly key: string; readonly expiresAt: number; readonly result: ReturnType<typeof resolveFromFiles> }
+    | undefined;
+
   function resolve(target: ClusterTarget): ValueOrErrorMessage<PinnedClusterTarget> {
+    const { recheckIntervalMs } = environment;
+    if (recheckIntervalMs === undefined) return resolveFromFiles(target);
+    const key = JSON.stringify([target.kubeconfig, target.context, target.namespace, target.chosenBy?.of]);
+    if (lastResolution?.key !== key || lastResolution.expiresAt <= performance.now())
+      lastResolution = { key, expiresAt: performance.now() + recheckIntervalMs, result: resolveFromFiles(target) };
+    return lastResolution.result;
+  }
+
+  function resolveFromFiles(target: ClusterTarget): ValueOrErrorMessage<PinnedClusterTarget> {
     const files = listKubeconfigFiles(target.kubeconfig, environment.env);
     // Merely accessing a network path would send the user's Windows credentials to that host.
     if (target.chosenBy?.of === "kubeconfig" && files.some(isUncPath)) return { problem: remoteKubeconfigProblem };
