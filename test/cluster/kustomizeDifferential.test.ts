@@ -2,6 +2,7 @@
  * Whether we build a kustomization in process or through a copy, the result is that of `kubectl kustomize`: the same objects, or a failure.
  * `KUSTOMIZE_CASES` sets the number of random cases, and `PROPERTY_SEED` picks others.
  */
+
 import path from "node:path";
 import fc from "fast-check";
 import { expect, inject, test } from "vitest";
@@ -10,7 +11,8 @@ import { printJson } from "../../shared/fieldpath/json.ts";
 import type { Value } from "../../shared/fieldpath/value.ts";
 import { readDocumentsAsKubectl } from "../../shared/manifest/kubectlValues.ts";
 import { folderWith } from "../support/folder.ts";
-import { type Mutation, mutateTree, mutationLists, pitfalls } from "./mutatedKustomizations.ts";
+import { mutateTree, mutationLists, pitfalls } from "./mutatedKustomizations.ts";
+import { createPatchedTree, patchCases, usualPatches } from "./patchedCustomResources.ts";
 import { runProgram } from "./runProgram.ts";
 
 const kubectl = inject("clusterAddress").kubectlPath;
@@ -22,8 +24,8 @@ function render(root: string, trusted: boolean) {
   return createKustomizeRenderer().render(path.join(root, "overlay"), options);
 }
 
-async function expectAgreement(mutations: readonly Mutation[]): Promise<void> {
-  const { root } = folderWith(mutateTree(mutations));
+async function expectAgreement(tree: Readonly<Record<string, string>>): Promise<void> {
+  const { root } = folderWith(tree);
   const [{ objects, refusal }, { code, stdout, stderr }] = await Promise.all([
     render(root, true),
     runProgram(kubectl, ["kustomize", path.join(root, "overlay")]),
@@ -35,10 +37,18 @@ async function expectAgreement(mutations: readonly Mutation[]): Promise<void> {
 
 test("the tree without mutations is built in process", async () => {
   expect((await render(folderWith(mutateTree([])).root, false)).refusal).toBeUndefined();
-  await expectAgreement([]);
+  await expectAgreement(mutateTree([]));
 });
 
-test.for(pitfalls)("%s with %j", (mutation) => expectAgreement([mutation]));
+test.for(pitfalls)("%s with %j", (mutation) => expectAgreement(mutateTree([mutation])));
 
 for (const mutations of fc.sample(mutationLists, { numRuns, seed }))
-  test(`random case ${JSON.stringify(mutations)}`, () => expectAgreement(mutations));
+  test(`random case ${JSON.stringify(mutations)}`, () => expectAgreement(mutateTree(mutations)));
+
+test("the usual patches of custom resources are applied in process", async () => {
+  expect((await render(folderWith(createPatchedTree(usualPatches)).root, false)).refusal).toBeUndefined();
+  await expectAgreement(createPatchedTree(usualPatches));
+});
+
+for (const patchCase of fc.sample(patchCases, { numRuns: Math.ceil(numRuns / 3), seed }))
+  test(`random patches ${JSON.stringify(patchCase)}`, () => expectAgreement(createPatchedTree(patchCase)));

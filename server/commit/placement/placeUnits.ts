@@ -146,7 +146,11 @@ export function createUnitPlacer(planner: Planner, selections: readonly UnitSele
       const verdict = await judgeByRivals(outline, isChosen);
       if (verdict !== undefined || hasOwnLiveObject(outline)) return verdict;
     }
-    if (errorCodes.has(unknownKind.code) && (await declaresUnitForThisCluster(outline, 0)))
+    if (
+      errorCodes.has(unknownKind.code) &&
+      hasAnyDestination(catalog.listDeployedUnits()) &&
+      (await declaresUnitForThisCluster(outline, 0))
+    )
       return { runsHere: false, evidence: "hub", reason: `${unit.name} is for the cluster from which this one is deployed` };
     return judgeAbsentUnit(outline, isChosen);
   }
@@ -238,6 +242,9 @@ export function createUnitPlacer(planner: Planner, selections: readonly UnitSele
     return { ...planned, selection, plan: withNote(plan, note) };
   };
 }
+
+/** Without a unit that names a destination, none can be proven, so no child needs to be planned for that. */
+const hasAnyDestination = memoize((units: readonly ApplyUnit[]) => units.some((unit) => getDestinationId(unit) !== undefined));
 
 const indexByInputFile = memoize((selections: readonly UnitSelection[]) =>
   groupByEachKey(selections, ({ inputs }) => inputs.map(getInputPath)),

@@ -1,5 +1,6 @@
 /**
- * Renders simple kustomizations without running kustomize: those that only list resources or set a namespace, labels or images.
+ * Renders simple kustomizations without running kustomize: those that only list resources, set a namespace, labels or images, or have
+ * the patches of `inProcessPatches.ts`.
  * Whatever `knownShapes.ts` does not list, and special cases of these fields, fall back to kustomize.
  * Models a subset of kustomize's namespace, label and image filters.
  */
@@ -13,6 +14,7 @@ import { getFields, type LocatedValue, listItems } from "../locatedValues.ts";
 import { type FieldSource, RenderError, type RenderedObject, type RenderProblem } from "../model.ts";
 import { throwRenderError } from "../refusals.ts";
 import { listDuplicateKeys } from "./duplicateKeys.ts";
+import { applyPatches } from "./inProcessPatches.ts";
 import { releaseSchemaTrees } from "./inputFiles.ts";
 import { isKnownKustomization, isKnownManifest } from "./knownShapes.ts";
 import { isLayer, type KustomizeLayer, listDocuments, listEntries, listKustomizeLayers } from "./layerModel.ts";
@@ -35,7 +37,11 @@ export interface TransformedObject extends Pick<RenderedObject, "locateInSchema"
   readonly problem?: RenderProblem | undefined;
 }
 
-type RenderScope = Readonly<Record<"onlyCrds" | "tracesSchemas", boolean>>;
+interface RenderScope {
+  readonly root: KustomizeLayer;
+  readonly onlyCrds: boolean;
+  readonly tracesSchemas: boolean;
+}
 
 /** Thrown to abandon in-process rendering and fall back to running kustomize. */
 const needsKustomizeError = new Error("kustomize is needed");
@@ -45,7 +51,7 @@ const needsKustomizeError = new Error("kustomize is needed");
  * CRD's schema are located on demand.
  */
 export function renderWithoutKustomize(root: KustomizeLayer, tracesSchemas = true): readonly RenderedObject[] | undefined {
-  return tryRender(root, { onlyCrds: false, tracesSchemas });
+  return tryRender({ root, onlyCrds: false, tracesSchemas });
 }
 
 /**
@@ -53,7 +59,7 @@ export function renderWithoutKustomize(root: KustomizeLayer, tracesSchemas = tru
  * without them. Returns undefined if one needs kustomize.
  */
 export function renderCrdFiles(root: KustomizeLayer, tracesSchemas: boolean): readonly RenderedObject[] | undefined {
-  return [...listKustomizeLayers(root)].some(mayTargetCrds) ? undefined : tryRender(root, { onlyCrds: true, tracesSchemas });
+  return [...listKustomizeLayers(root)].some(mayTargetCrds) ? undefined : tryRender({ root, onlyCrds: true, tracesSchemas });
 }
 
 /** Whether a file contains only CRDs. */
@@ -81,9 +87,9 @@ function mayTargetCrds({ fields, inputs }: KustomizeLayer): boolean {
   );
 }
 
-function tryRender(root: KustomizeLayer, scope: RenderScope): readonly RenderedObject[] | undefined {
+function tryRender(scope: RenderScope): readonly RenderedObject[] | undefined {
   try {
-    const objects = renderLayer(root, [], scope);
+    const objects = renderLayer(scope.root, [], scope);
     assertNoDuplicateObjects(objects);
     for (const { problem } of objects) if (problem !== undefined) throwRenderError(problem);
     if (hasReferenceToRewrite(objects)) throw needsKustomizeError;
@@ -131,6 +137,7 @@ function renderLayer(layer: KustomizeLayer, parentObjects: readonly TransformedO
   });
   let objects: readonly TransformedObject[] = [...parentObjects, ...ownObjects];
   for (const component of layer.components) objects = renderLayer(component, objects, scope);
+  if (!onlyCrds && !applyPatches(layer, objects, scope.root)) throw needsKustomizeError;
   for (const [name, field] of layer.fields) {
     if (name === "namespace" && field.value) for (const object of objects) setNamespace(object, field);
     if (name === "labels") for (const entry of listItems(field)) setLabels(objects, entry, onlyCrds);

@@ -42,6 +42,7 @@ const hasKnownFields = mapOf({
   bases: listOf(isString),
   components: listOf(isString),
   namespace: (value) => typeof value === "string" && (value === "" || isSafeText(value)),
+  patches: listOf(isMap),
   labels: listOf(
     mapOf({
       pairs: (value) => isMap(value) && [...value].every(([name, label]) => isSafeText(name) && isString(label)),
@@ -86,6 +87,11 @@ export function isKnownManifest({ value, node }: LocatedValue): boolean {
     (annotations === null || (isMap(annotations) && [...annotations].every(isOrdinaryAnnotation))) &&
     isKnownYaml(node, false)
   );
+}
+
+/** Whether kustomize reads a value as kubectl would. */
+export function isKnownYamlValue({ node }: LocatedValue): boolean {
+  return isKnownYaml(node, false);
 }
 
 /** kustomize reads YAML 1.2 and kubectl YAML 1.1. They differ on `yes`, dates, numbers in other notations, and keys that are not strings. */
