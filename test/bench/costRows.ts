@@ -2,7 +2,7 @@
 import { cpSync } from "node:fs";
 import path from "node:path";
 import { createArgoRepository } from "./argoRepository.ts";
-import { percentile, type Row, readFlags } from "./figures.ts";
+import { percentile, type Row, readFlags, takeTurns } from "./figures.ts";
 import { createFluxRepository } from "./fluxRepository.ts";
 import { deployment } from "./inputs.ts";
 import { deploymentText, monorepoFiles } from "./monorepo.ts";
@@ -33,17 +33,14 @@ function commitAll({ time }: Bench, folder: string): Promise<Timed> {
   return time(folder, ["sh", "-c", `${git} init && ${git} add . && ${git} commit -m all`], /files changed/);
 }
 
-/** Compares runs with those of the commit's build in the folder of `--earlier`. They take turns, so that a slow moment hits both alike. */
+/** Compares runs with those of the commit's build in the folder of `--earlier`. */
 async function compareWithEarlier(
   { name, commit, limit, runs }: { readonly name: string; readonly commit: string; readonly limit: number; readonly runs: number },
   run: (program: readonly string[]) => Promise<Timed>,
 ): Promise<{ readonly row: Row; readonly samples: readonly Timed[] }> {
   const { earlier } = readFlags();
-  const [samples, earlierSamples] = [[] as Timed[], [] as Timed[]];
-  for (let count = 0; count < runs; count++) {
-    samples.push(await run(cli));
-    if (earlier !== undefined) earlierSamples.push(await run([process.execPath, path.resolve(earlier, commit, "dist", "cli.cjs")]));
-  }
+  const programs = earlier === undefined ? [cli] : [cli, [process.execPath, path.resolve(earlier, commit, "dist", "cli.cjs")]];
+  const [samples = [], earlierSamples = []] = await takeTurns(programs, runs, run);
   const [ourTimes = [], earlierTimes = []] = [samples, earlierSamples].map((list) => list.map(({ cpuMs }) => cpuMs));
   const row = ratioRow(`${name} / ${commit}`, percentile(ourTimes, 0.5), percentile(earlierTimes, 0.5), limit);
   if (earlier === undefined) return { samples, row: { ...row, target: "needs --earlier", ok: undefined } };

@@ -16,6 +16,18 @@ export function percentile(samples: readonly number[], share: number): number {
   return sorted[Math.max(0, Math.ceil(sorted.length * share) - 1)] ?? Number.NaN;
 }
 
+/** Measures with each in turn, so that a slow moment hits all alike. Returns the samples of each. */
+export async function takeTurns<Subject, Sample>(
+  subjects: readonly Subject[],
+  count: number,
+  measure: (subject: Subject) => Promise<Sample>,
+): Promise<readonly (readonly Sample[])[]> {
+  const turns = subjects.map((subject) => ({ subject, samples: [] as Sample[] }));
+  for (let round = 0; round < count; round++)
+    for (const { subject, samples } of round % 2 === 0 ? turns : turns.toReversed()) samples.push(await measure(subject));
+  return turns.map(({ samples }) => samples);
+}
+
 /** A row with the median and the 95th percentile of samples, and limits for them. */
 export function sampled(
   name: string,

@@ -14,7 +14,7 @@ import {
 } from "vscode-languageserver/node";
 import { getServerEnvironment } from "../../shared/messages.ts";
 import { type LspClient, startLspClient } from "../support/lspClient.ts";
-import { percentile, type Row, readFlags, sampled } from "./figures.ts";
+import { percentile, type Row, readFlags, sampled, takeTurns } from "./figures.ts";
 import { deployment } from "./inputs.ts";
 import { getNodeFlagsOf } from "./nodeFlags.ts";
 import { ratioRow } from "./plans.ts";
@@ -53,18 +53,6 @@ async function startServer(bundle: string, env: NodeJS.ProcessEnv = process.env)
     settings: { live: { files: ["live/*.yaml"] }, cluster: { connect: "off" } },
   });
   return { client, pid: child.pid ?? 0, initialized: performance.now() - spawnedAt, spawnedAt };
-}
-
-/** Measures with each in turn, so that a slow moment hits all alike. Returns the samples of each. */
-async function takeTurns<Subject, Sample>(
-  subjects: readonly Subject[],
-  count: number,
-  measure: (subject: Subject) => Promise<Sample>,
-): Promise<readonly (readonly Sample[])[]> {
-  const turns = subjects.map((subject) => ({ subject, samples: [] as Sample[] }));
-  for (let round = 0; round < count; round++)
-    for (const { subject, samples } of round % 2 === 0 ? turns : turns.toReversed()) samples.push(await measure(subject));
-  return turns.map(({ samples }) => samples);
 }
 
 /** The row of our times, and with `--baseline` that of the ratio of the medians. */
