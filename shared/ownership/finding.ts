@@ -64,6 +64,8 @@ export interface FindingStatement {
   readonly forceDamage?: string | undefined;
   /** Set if the advice is to force the apply: what remains of it if force would do damage. */
   readonly adviceWithoutForce?: string | undefined;
+  /** Set if the advice depends on `command`: what takes its place if that is withheld as harmful. */
+  readonly adviceWithoutCommand?: string | undefined;
   /**
    * The end of the advice that states the result of removing the field, such as " to keep 5". Set only if the advice is to remove the field;
    * it is kept separately because a patch removes a field in another way.

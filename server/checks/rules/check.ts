@@ -176,7 +176,7 @@ function withoutHarmfulCommand(draft: Draft, snapshot: Snapshot | undefined): Dr
   return {
     ...draft,
     command: undefined,
-    advice: [draft.advice ?? [], `No command is offered, because it would ${harm}`].flat().join(". "),
+    advice: [draft.adviceWithoutCommand ?? draft.advice ?? [], `No command is offered, because it would ${harm}`].flat().join(". "),
   };
 }
 

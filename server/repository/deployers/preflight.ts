@@ -1,7 +1,7 @@
 /** The inputs and outputs of the `Deployer` stages that precede the objects of a release: `preflight` and `hooks`. */
 import type { Conflict } from "../../../shared/apply/model.ts";
 import type { Value } from "../../../shared/fieldpath/value.ts";
-import type { ApplyMethod, LiveLookupResult, LiveSource } from "../../../shared/ownership/snapshot.ts";
+import type { ApplyMethod, LiveLookupResult, LiveSource, ManagerNameSettings } from "../../../shared/ownership/snapshot.ts";
 import type { ObjectKey, ReleaseRevision } from "../../io/cluster/ports.ts";
 import type { Release } from "../render/helm/release.ts";
 import type { Rendering } from "../render/model.ts";
@@ -12,6 +12,7 @@ export interface PreflightRequest {
   readonly rendering: Rendering;
   /** Where the release's live objects were read; undefined if none was. */
   readonly source: LiveSource | undefined;
+  readonly managerNames: ManagerNameSettings;
   /** See `UpgradeFlags.passed`. */
   readonly passedFlags: readonly string[];
   /** How Helm last applied the release; undefined if it is new, or if that is not known. */

@@ -14,7 +14,7 @@ import { getObjectNameWithoutContext } from "../../../shared/ownership/words.ts"
 import { checkSnapshot, sameObjectTwice } from "../../checks/rules/public.ts";
 import { type Derived, type GraphInput, hasSameElements, isSameJson } from "../../io/caching/graph.ts";
 import { LRUCache } from "../../io/caching/lruCache.ts";
-import { createPerDocumentCache, deferredParseMinLength, isComparedWithLive } from "../openFiles/documentCache.ts";
+import { createPerDocumentCache, deferredParseMinLength, isComparedWithLive, locateObjects } from "../openFiles/documentCache.ts";
 import type { LocatedObject, OpenFile, YamlDocument } from "../openFiles/openFile.ts";
 import { isValidDespiteSyntaxErrors } from "../openFiles/unfinished.ts";
 import type { ObjectOutcome } from "../types/plan.ts";
@@ -103,13 +103,7 @@ export function createFileAnalyzer(sources: SnapshotDependencies, isPartial: (fi
   const nextSliceByFile = new Map<OpenFile, Promise<void>>();
   let sliceDeadline = 0;
 
-  function listObjects(file: OpenFile, document: YamlDocument): readonly LocatedObject[] {
-    const { objects, objectRanges } = documentCache.summary(document);
-    return objects.map((summary, objectIndex) => {
-      const range = objectRanges[objectIndex] ?? { start: 0, end: 0 };
-      return { file, yamlDocument: document, objectIndex, summary, range };
-    });
-  }
+  const listObjects: FileAnalyzer["listObjects"] = (file, document) => locateObjects(documentCache, file, document);
 
   /** The derived values of one file: its analyses per document and combined. */
   const deriveFile = memoize((file: OpenFile) => {

@@ -33,15 +33,11 @@ export function listChartCrds(sources: SnapshotDependencies, build: UnitBuild): 
   const liveAnswers = listLiveAnswers(sources, file);
   const keysOfUnservedKinds = liveAnswers.filter(({ answer }) => answer.state === "noSuchKind").map(({ key }) => key);
   const isInstalled = isReleaseInstalled(sources, file);
-  const isAbsent =
-    liveAnswers.length === 0 || keysOfUnservedKinds.length > 0 || liveAnswers.some(({ answer }) => answer.state === "absent");
   const { action = release.identity?.isLocal ? "upgrade" : "nothing" } =
     readDeployerConfig(sources.live, file, build.deployer).decision ?? {};
   const listsAll = !isInstalled || action === "upgrade" || action === "reinstall";
-  if (
-    isInstalled ? release.upgradesCrds === undefined || !(listsAll || keysOfUnservedKinds.length > 0) : !isAbsent || !installsCrds(release)
-  )
-    return [];
+  const upgradesCrds = release.upgradesCrds !== undefined && (listsAll || keysOfUnservedKinds.length > 0);
+  if (isInstalled ? !upgradesCrds : !isFirstInstallWithCrds(sources, build)) return [];
   return parseChartCrds(rendering.crds)
     .map(({ key, value }) => {
       const kinds = readCrdKindNames(value);
@@ -51,6 +47,14 @@ export function listChartCrds(sources: SnapshotDependencies, build: UnitBuild): 
       return { key, value, dependents };
     })
     .filter(({ dependents }) => listsAll || dependents.length > 0);
+}
+
+/** Whether the cluster is known to lack the release, and its install applies the chart's CRDs. */
+export function isFirstInstallWithCrds(sources: SnapshotDependencies, build: UnitBuild): boolean {
+  const { file, release, rendering, omittedObjectCount } = build;
+  if (release === undefined || rendering.crds === undefined || omittedObjectCount || !installsCrds(release)) return false;
+  const states = listLiveAnswers(sources, file).map(({ answer }) => answer.state);
+  return (states.length === 0 || states.includes("noSuchKind") || states.includes("absent")) && !isReleaseInstalled(sources, file);
 }
 
 /** Lists the CRDs that an upgrade by the helm command leaves out, unless the user has chosen to skip them. */

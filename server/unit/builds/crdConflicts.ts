@@ -7,14 +7,15 @@ import { isMap, type ValueMap } from "../../../shared/fieldpath/value.ts";
 import { isHelmManager } from "../../../shared/manifest/helmMetadata.ts";
 import type { LiveObject, Snapshot } from "../../../shared/ownership/snapshot.ts";
 import type { InstalledCrd } from "../../repository/deployers/public.ts";
-import { resolveObjectApplier, type SnapshotDependencies } from "../analysis/snapshots.ts";
+import type { SnapshotDependencies } from "../analysis/snapshots.ts";
+import { locateObjects } from "../openFiles/documentCache.ts";
 import type { UnitBuild } from "./builds.ts";
-import { listChartCrds, parseChartCrds } from "./chartCrds.ts";
+import { isFirstInstallWithCrds, parseChartCrds } from "./chartCrds.ts";
 
 /** Empty unless the helm command installs the release server-side and without force. */
 export function listInstalledCrds(sources: SnapshotDependencies, build: UnitBuild): readonly InstalledCrd[] {
   const { file, unit, rendering } = build;
-  if (unit.deployer !== undefined || rendering.helmMajor === 3 || listChartCrds(sources, build).length === 0) return [];
+  if (unit.deployer !== undefined || rendering.helmMajor === 3 || !isFirstInstallWithCrds(sources, build)) return [];
   if (!isAppliedWithoutForce(sources, build)) return [];
   return parseChartCrds(rendering.crds ?? []).map((crd) => {
     const { key, value } = crd;
@@ -26,15 +27,11 @@ export function listInstalledCrds(sources: SnapshotDependencies, build: UnitBuil
 }
 
 /** Whether Helm applies the release's objects server-side and without force. Its output may also be piped into kubectl. */
-function isAppliedWithoutForce(sources: SnapshotDependencies, { file }: UnitBuild): boolean {
-  for (const yamlDocument of file.parts) {
-    const { objects, objectRanges } = sources.documentCache.summary(yamlDocument);
-    const [summary, range] = [objects[0], objectRanges[0]];
-    if (summary === undefined || range === undefined || summary.hook !== undefined) continue;
-    const applier = resolveObjectApplier(sources, { file, yamlDocument, objectIndex: 0, summary, range })?.applier;
-    return applier?.decided === true && isHelmManager(applier.manager) && applier.with === "server-side" && applier.force !== true;
-  }
-  return false;
+function isAppliedWithoutForce({ documentCache, appliers }: SnapshotDependencies, { file }: UnitBuild): boolean {
+  const objects = file.parts.flatMap((document) => locateObjects(documentCache, file, document));
+  const object = objects.find(({ summary }) => summary.hook === undefined && summary.namelessReason === undefined);
+  const applier = object && appliers.resolve(object);
+  return applier?.decided === true && isHelmManager(applier.manager) && applier.with === "server-side" && applier.force !== true;
 }
 
 /** Memoized, because schemas are large and the merge is repeated on each keystroke. */

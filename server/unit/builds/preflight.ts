@@ -36,6 +36,7 @@ export function runPreflight(build: UnitBuild, sources: SnapshotDependencies): r
   const { upgradeFlags, lastRelease } = key === undefined ? config : sources.releases.complete(config, { target: file.target, key });
   const liveMethods = answers.flatMap((answer) => ("live" in answer && findLastHelmApplyMethod(answer.live)) || []);
   return preflight({
+    managerNames: file.names,
     passedFlags: upgradeFlags?.passed ?? [],
     // A client-side upgrade leaves no trace in the objects that it does not change.
     lastMethod: lastRelease?.method ?? liveMethods.find((method) => method === "helm3") ?? liveMethods[0],

@@ -22,7 +22,7 @@ import type { ObjectKey } from "../../io/cluster/ports.ts";
 import { hashWithProcessKey } from "../../io/files/processDigest.ts";
 import type { FileRole } from "../../io/files/public.ts";
 import { getVersionedId, type VersionedId } from "../../repository/deployers/public.ts";
-import type { DocumentSummary, LastValidParse, ObjectSummary, OpenFile, YamlDocument } from "./openFile.ts";
+import type { DocumentSummary, LastValidParse, LocatedObject, ObjectSummary, OpenFile, YamlDocument } from "./openFile.ts";
 import {
   findLastEditedLine,
   hasUnparsedRanges,
@@ -290,4 +290,12 @@ function explainMissingName({ name, generateName }: ManifestObject, key: ObjectK
   if (placeholder !== undefined) return `"${placeholder}" is filled in before the file is applied`;
   if (name !== undefined) return undefined;
   return generateName === undefined ? "the object has no name" : "the server generates its name (generateName)";
+}
+
+export function locateObjects(documentCache: DocumentCache, file: OpenFile, yamlDocument: YamlDocument): readonly LocatedObject[] {
+  const { objects, objectRanges } = documentCache.summary(yamlDocument);
+  return objects.map((summary, objectIndex) => {
+    const range = objectRanges[objectIndex] ?? { start: 0, end: 0 };
+    return { file, yamlDocument, objectIndex, summary, range };
+  });
 }

@@ -62,6 +62,13 @@ test.each([
   expect(findings.map(({ severity, code, message, command = "" }) => `${severity} ${code} ${message} ${command}`).join()).toMatch(expected);
 });
 
+test("the other manager has the name that the user gave it", async () => {
+  const config = "paths:\n- {path: shop/**, release: shop, namespace: shop, aliases: {kubectl: the platform team}}\n";
+  const { root } = folderWith({ ...createChart(newer), ".field-ownership.yaml": config });
+  const world = { cwd: root, client: createCluster(), variables: { PATH: pathWithHelm(printHelm(4)) } };
+  expect((await cli("check --helm shop --release shop -n shop", world)).stdout).toContain("where the platform team set");
+});
+
 test("the editor shows the conflict in the CRD's file", async () => {
   vi.stubEnv("PATH", pathWithHelm(printHelm(4)));
   const tree = createChart(newer);

@@ -11,7 +11,7 @@ import { findKnownManager, getManagerDisplayName } from "../../../../shared/owne
 import { getUpToDateLiveObject, type LiveObject } from "../../../../shared/ownership/snapshot.ts";
 import { composeCommandLine, composeKubectlCommand, toAdvisedCommand } from "../../../../shared/ownership/text/kubectlCommands.ts";
 import { formatList, formatShortFieldPath, pluralize } from "../../../../shared/ownership/words.ts";
-import { applyConflict, findCommandHarm, skippedCrds as skippedCrdsRule } from "../../../checks/rules/public.ts";
+import { applyConflict, skippedCrds as skippedCrdsRule } from "../../../checks/rules/public.ts";
 import type { Release } from "../../render/helm/release.ts";
 import type { PreflightRequest, SkippedCrd } from "../preflight.ts";
 import type { UnitRuleFinding } from "../unitRuleFinding.ts";
@@ -46,17 +46,17 @@ export function findSkippedCrds(request: PreflightRequest): readonly UnitRuleFin
 
 /** Counterpart in Go: `installCRDs`. */
 export function findCrdConflicts(request: PreflightRequest): readonly UnitRuleFinding[] {
-  const { installedCrds, revisions = [], passedFlags } = request;
+  const { installedCrds, revisions = [], passedFlags, managerNames } = request;
   const conflictingCrds = installedCrds.filter(({ conflicts }) => conflicts.length > 0);
   if (conflictingCrds.length === 0 || revisions.some(({ status }) => status !== "uninstalled")) return [];
   const conflicts = conflictingCrds.flatMap((crd) => crd.conflicts);
-  const owners = formatList([...new Set(conflicts.map(({ manager }) => getManagerDisplayName(manager, { aliases: {} })))]);
+  const owners = formatList([...new Set(conflicts.map(({ manager }) => getManagerDisplayName(manager, managerNames)))]);
   const fields = formatList([...new Set(conflicts.map((conflict) => formatShortFieldPath(conflict.path)))]);
   const names = formatList(conflictingCrds.map(({ key }) => key.name));
   // With --skip-crds, Helm does not create the missing ones either.
   const crdsToApply = installedCrds.filter((crd) => crd.conflicts.length > 0 || crd.live.state === "absent");
   const command = buildApplyCommand(request, crdsToApply, installedCrds);
-  const isSafeToApply = command !== undefined && findCommandHarm(command.effect, undefined) === undefined;
+  const adviceWithoutCommand = "Install with --skip-crds, which keeps the cluster's CRDs and creates none";
   return [
     {
       rule: applyConflict,
@@ -64,9 +64,11 @@ export function findCrdConflicts(request: PreflightRequest): readonly UnitRuleFi
       ...(passedFlags.includes("--server-side") ? { verdict: "fails" } : { verdict: "possiblyFails", severity: "warning" }),
       operation: "Install",
       detail: `Helm 4 applies the chart's crds/ over ${names}, where ${owners} set ${fields} differently`,
-      advice: isSafeToApply
-        ? "Apply the chart's CRDs yourself, then install with --skip-crds. To keep the cluster's, pass only that flag"
-        : "Install with --skip-crds, which keeps the cluster's CRDs and creates none",
+      advice:
+        command === undefined
+          ? adviceWithoutCommand
+          : "Apply the chart's CRDs yourself, then install with --skip-crds. To keep the cluster's, pass only that flag",
+      adviceWithoutCommand,
       command,
       ...locateFirstCrd(request, conflictingCrds),
     },
