@@ -8,6 +8,7 @@ import type { Snapshot } from "../../../shared/ownership/snapshot.ts";
 import { formatShortValue } from "../../../shared/ownership/words.ts";
 import { findDefaultOfLiveField } from "../../../shared/ownership/writes/defaults.ts";
 import { findRemainingOwners, isRequiredField } from "../../../shared/ownership/writes/withoutField.ts";
+import { dropsLastingEdit } from "../rules/advice/controllers.ts";
 import type { FixProposal, FixProvider } from "./fix.ts";
 import { findFlippingField } from "./flippingField.ts";
 import {
@@ -19,7 +20,7 @@ import {
   mayKeepWritingField,
   withoutManifestFields,
 } from "./leaveField.ts";
-import { fitFieldIntoTitle } from "./titles.ts";
+import { droppedEditRemark, fitFieldIntoTitle } from "./titles.ts";
 
 /**
  * Leaves a field to its owner by removing it, and any emptied parent, from the manifest. The live object keeps the field, but the file must
@@ -34,6 +35,14 @@ export const dropField: FixProvider = {
     if (contestedField === undefined) return proposeRemovalOfFlippingField(snapshot, path);
     if (!canLeaveFieldToOtherManager(snapshot, contestedField.conflict))
       return proposeRemovalAfterCommand(snapshot, code, contestedField.conflict);
+    const composeTitle = (name: string): string => `Remove ${name} from the file`;
+    const removal = { link: "Remove from file", fieldRemovals: [{ path }] };
+    if (dropsLastingEdit(snapshot, contestedField.conflict))
+      return {
+        ...removal,
+        title: fitFieldIntoTitle(path, (name) => composeTitle(name) + droppedEditRemark),
+        shortTitle: `Remove it${droppedEditRemark}`,
+      };
     const isSetOnEveryCluster = isFilledByClusterIfOmitted(snapshot, path, contestedField.conflict.managers);
     const initialReplicas = isSetOnEveryCluster ? undefined : getInitialReplicas(snapshot, contestedField.conflict);
     const isResetByHelm3 = initialReplicas !== undefined && snapshot.applier.decided && snapshot.applier.with === "helm3";
@@ -41,18 +50,9 @@ export const dropField: FixProvider = {
       ...describeRemovalResult(snapshot, contestedField),
       ...(initialReplicas === undefined ? [] : [isResetByHelm3 ? `${initialReplicas} at first` : `${initialReplicas} in a new cluster`]),
     ];
-    const composeTitle = (name: string): string => `Remove ${name} from the file`;
     const [title, shortTitle] = [fitFieldIntoTitle(path, composeTitle, remarks), fitFieldIntoTitle(path, composeTitle)];
     const preferred = isSetOnEveryCluster || (initialReplicas !== undefined && !isResetByHelm3);
-    return {
-      title,
-      shortTitle,
-      remarks,
-      link: "Remove from file",
-      preferred,
-      isSkippedOnSave: initialReplicas !== undefined,
-      fieldRemovals: [{ path }],
-    };
+    return { ...removal, title, shortTitle, remarks, preferred, isSkippedOnSave: initialReplicas !== undefined };
   },
 };
 

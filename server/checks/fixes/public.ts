@@ -23,7 +23,7 @@ export {
 } from "./leaveField.ts";
 export { mergeItems } from "./mergeItems.ts";
 export { breaksObjectCreation, causesNewError, simulateEdits } from "./simulate.ts";
-export { addRemarkToTitle, fitFieldIntoTitle, fitTextIntoTitle, maxTitleLength } from "./titles.ts";
+export { addRemarkToTitle, droppedEditRemark, fitFieldIntoTitle, fitTextIntoTitle, maxTitleLength } from "./titles.ts";
 export { isExportedFromCluster } from "./unowned/candidates.ts";
 export { describeWhatNewClusterLacks, findUnownedFields, type UnownedField } from "./unowned/unownedFields.ts";
 export { useLiveValue } from "./useLiveValue.ts";

@@ -32,21 +32,31 @@ export function adviseLeavingToController(snapshot: Snapshot, conflict: FieldCon
     );
   const reconfiguration = `The file can't leave it to ${ownerNames}: configure ${ownerNames} to write your value, or to leave this field alone`;
   const lastResort = isSecretData(snapshot, path) ? "" : ". If writing it is its job, use the live value";
-  const forceOption = findConflict(snapshot, path) !== undefined ? getForceOption(snapshot) : undefined;
+  const forceOption = findForceOption(snapshot, conflict);
   if (forceOption === undefined) return { advice: reconfiguration + lastResort };
   return adviseForce(`${reconfiguration} and then apply once with ${forceOption}${lastResort}`, reconfiguration + lastResort);
 }
 
+/** Undefined if the field is no conflict, because every apply takes it anyway. */
+function findForceOption(snapshot: Snapshot, { path }: FieldConflict): string | undefined {
+  return findConflict(snapshot, path) === undefined ? undefined : getForceOption(snapshot);
+}
+
 /**
- * Adds to the advice to leave a field that the user's edit of it goes too, and how to keep that. Many operators only fill in or rewrite
- * their own custom resource, and then accept the forced value. An autoscaler never does.
+ * Whether leaving a field to its controllers drops an edit that could last. Many operators only fill in or rewrite their own custom
+ * resource, and then accept a forced value. An autoscaler never does.
  */
-export function warnOfDroppedEdit(snapshot: Snapshot, conflict: FieldConflict, leaving: Advice): Advice {
+export function dropsLastingEdit(snapshot: Snapshot, conflict: FieldConflict): boolean {
   const { path, managers, sent } = conflict;
-  if (leaving.advice === undefined || hasChildren(sent) || !areControllers(snapshot, managers)) return leaving;
-  if (includesAutoscaler(snapshot, managers) || isInjectedValue(snapshot, conflict) || !isEditedByUser(snapshot, path)) return leaving;
-  const forceOption = findConflict(snapshot, path) !== undefined ? getForceOption(snapshot) : undefined;
-  const ownerNames = formatOwnerNames(snapshot, managers);
+  if (hasChildren(sent) || !areControllers(snapshot, managers)) return false;
+  return !includesAutoscaler(snapshot, managers) && !isInjectedValue(snapshot, conflict) && isEditedByUser(snapshot, path);
+}
+
+/** Adds to the advice to leave a field that the user's edit of it goes too, and how to keep that. */
+export function warnOfDroppedEdit(snapshot: Snapshot, conflict: FieldConflict, leaving: Advice): Advice {
+  if (leaving.advice === undefined || !dropsLastingEdit(snapshot, conflict)) return leaving;
+  const forceOption = findForceOption(snapshot, conflict);
+  const ownerNames = formatOwnerNames(snapshot, conflict.managers);
   const reconfiguration = `. That drops your edit: to keep it, configure ${ownerNames} to write your value`;
   const warning =
     forceOption === undefined

@@ -49,8 +49,9 @@ import type { Rule, RuleFinding } from "../rule.ts";
  *
  * Writing the live value does not end the other manager's ownership, so your next change of the field conflicts again.
  *
- * A field that a controller writes is best left to it. If the last commit or Helm's release shows that you have just edited that field,
- * the finding says that leaving it drops your edit. An operator that only fills in its own custom resource accepts a forced value.
+ * A field that a controller writes is best left to it. If you have just edited that field, the finding and its quick fix say that leaving it
+ * drops your edit. That is known from Helm's release, the last-applied annotation or, for a plain manifest, the last commit. An operator
+ * that only fills in its own custom resource accepts a forced value.
  *
  * "The autoscaler" is read from managedFields, and its entry outlives it. If you have deleted it, keep the field and force once.
  *

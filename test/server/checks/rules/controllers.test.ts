@@ -54,6 +54,16 @@ test.each([
   expect(firstAdvice).toMatch(advice);
 });
 
+test.each([
+  ["db-operator", "Remove replicas from the file (drops your edit)", false],
+  ["keda", "Remove replicas from the file (0 stays; 1 in a new cluster)", true],
+])("the fix that leaves an edited value to %s says whether it drops an edit that could last", (manager, title, preferred) => {
+  const committed = fromPlainJson({ spec: { replicas: 1 } });
+  const snapshot = { ...createReplicaConflict("manager=ci", manager), committed: () => [committed] };
+  const [finding = expect.unreachable()] = checkSnapshot(snapshot);
+  expect(listSimulatedFixes({ ...finding, snapshot })[0]).toMatchObject({ title, preferred });
+});
+
 test("the advice on an edited value names force only where it can be withheld", () => {
   const committed = fromPlainJson({ spec: { replicas: 1 } });
   const [finding] = checkSnapshot({ ...createReplicaConflict("manager=ci", "db-operator"), committed: () => [committed] });

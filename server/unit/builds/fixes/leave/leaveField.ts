@@ -10,6 +10,7 @@ import { compareLiveValueWithDefault } from "../../../../../shared/ownership/wri
 import { isRequiredField } from "../../../../../shared/ownership/writes/withoutField.ts";
 import {
   breaksObjectCreation,
+  droppedEditRemark,
   findResetPrevention,
   fitTextIntoTitle,
   getInitialReplicas,
@@ -20,7 +21,7 @@ import {
   type OwnedField,
   withoutManifestFields,
 } from "../../../../checks/fixes/public.ts";
-import { isTightenedAfterInstall, isWebhookFailurePolicy } from "../../../../checks/rules/public.ts";
+import { dropsLastingEdit, isTightenedAfterInstall, isWebhookFailurePolicy } from "../../../../checks/rules/public.ts";
 import type { RenderedUnit } from "../../../../repository/catalog/public.ts";
 import type { Rendering } from "../../../../repository/render/public.ts";
 import type { TextsByPath } from "./candidate.ts";
@@ -69,10 +70,12 @@ export async function leaveFieldToOwner(
   const resetsOnce = resetValue !== undefined && !keepsField;
   const conflict = findContestedField(snapshot, path)?.conflict;
   const installsStrictly = conflict !== undefined && isTightenedAfterInstall(snapshot, conflict) && !edit.isKeptOnInstall && !keepsField;
+  const dropsEdit = conflict !== undefined && dropsLastingEdit(snapshot, conflict);
   const remarks = [
     otherUnits && `, also for ${otherUnits}`,
     resetsOnce && ` (${resetValue} at first)`,
     installsStrictly && " (Fail on install)",
+    dropsEdit && droppedEditRemark,
   ]
     .filter(Boolean)
     .join("");
@@ -91,7 +94,7 @@ export async function leaveFieldToOwner(
     title: chooseTitle(edit.titles, suffixes),
     command,
     drawback,
-    isPreferred: isRestoredOnNewCluster && command === undefined && drawback === undefined,
+    isPreferred: isRestoredOnNewCluster && command === undefined && drawback === undefined && !dropsEdit,
   };
 }
 
