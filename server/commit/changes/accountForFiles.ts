@@ -27,7 +27,7 @@ import type { Sides } from "./changedInputs.ts";
 import { createFileReaderFinder, type FileReaders } from "./fileReaders.ts";
 import { listDifferences, readWrittenObjects } from "./objectVersions.ts";
 import { findPossibleCascade } from "./removedDeployers.ts";
-import { findUncheckedParts, type UncheckedParts } from "./uncheckedParts.ts";
+import { findUncheckedParts, type UncheckedPart, type UncheckedParts } from "./uncheckedParts.ts";
 
 type Verdict = Pick<ChangedFile, "status" | "cause" | "reason" | "isCountedInPlan">;
 type ObjectChanges = Pick<ChangedFile, "gains" | "loses" | "edits">;
@@ -167,7 +167,8 @@ async function judgeByPlan(
   const inputChange = plan.inputChanges?.find((change) => change.name === name);
   // A gap of the whole unit is placed in its Chart.yaml or kustomization, and is not about that file.
   const isAboutFile = ownVerdict !== undefined && !["chart", "kustomization", "rules"].includes(head.files.getRole(file).kind);
-  if (isAboutFile || inputChange?.before !== inputChange?.after) return verdict;
+  if (isAboutFile) return verdict;
+  if (inputChange?.before !== inputChange?.after) return toPartVerdict((await findParts(plan)).unrendered) ?? verdict;
   // An accepted gap is in every plan of its unit, so it stands for another file's change only if that can lie in it.
   const isAccepted = verdict.status === "outOfScope";
   const hasSameObjects = changedKeys.length === 0 && hasWrittenObjects(head, file);
@@ -177,7 +178,11 @@ async function judgeByPlan(
   const { unrendered, unpredicted } = await findParts(plan);
   // An equal outline proves that the file's edit does not reach what was not rendered.
   const part = unpredicted ?? (inputChange === undefined ? unrendered : undefined);
-  return part === undefined ? { status: "shown" } : { ...toGapVerdict(part), ...(part.isAccepted && { status: "outOfScope" }) };
+  return toPartVerdict(part) ?? { status: "shown" };
+}
+
+function toPartVerdict(part: UncheckedPart | undefined): Verdict | undefined {
+  return part && { ...toGapVerdict(part), ...(part.isAccepted && { status: "outOfScope" }) };
 }
 
 function toGapVerdict({ cause, reason }: NotCheckedReason): Verdict {

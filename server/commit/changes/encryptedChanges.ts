@@ -1,23 +1,27 @@
 /** Which keys a change touches in the files that SOPS has encrypted. SOPS leaves the keys readable, and keeps a value's ciphertext while the value stays. */
 
+import { basename } from "node:path";
 import { isList, isMap, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
 import { readDocumentsAsKubectl } from "../../../shared/manifest/kubectlValues.ts";
 import { type Revision, readTextWithin, toMountPath } from "../../io/files/public.ts";
 import { getRepositoryRelativeName } from "../../repository/deployers/public.ts";
 import type { InputChange, Plan } from "../../unit/types/public.ts";
+import { envNamePattern, readVariables } from "./textEntries.ts";
 
 const [maxFiles, maxValues] = [50, 2_000];
 
 /** No value is shown, since one that SOPS has left readable may be a secret all the same. */
-export async function listEncryptedChanges(revision: Revision, { gaps }: Plan): Promise<readonly InputChange[]> {
+export async function listEncryptedChanges(revision: Revision, { gaps, texts }: Plan): Promise<readonly InputChange[]> {
   const encryptedFiles = new Set(gaps.flatMap(({ cause, file }) => (cause === "encrypted" ? file : [])));
+  // A generator's encrypted env file leaves no gap: its object is rendered with the ciphertext, and under another name after each edit.
+  const mayBeEncrypted = (file: string): boolean => encryptedFiles.has(file) || (isEnvFile(file) && texts.files.includes(file));
   const changes: InputChange[] = [];
-  for (const file of revision.changedFiles.filter((changed) => encryptedFiles.has(changed)).slice(0, maxFiles)) {
+  for (const file of revision.changedFiles.filter(mayBeEncrypted).slice(0, maxFiles)) {
     const [before, after] = await Promise.all([
       readEncryptedValues(toMountPath(revision, file), revision.folder),
       readEncryptedValues(file, revision.root),
     ]);
-    // A file that git-crypt has locked shows no keys.
+    // A file that git-crypt has locked shows no keys, and an env file may not be encrypted.
     if (after.size === 0) continue;
     const describe = (value: Value): string => (String(value).startsWith("ENC[") ? "(encrypted)" : "(hidden)");
     const describeNew = (value: Value, key: string): string =>
@@ -26,6 +30,10 @@ export async function listEncryptedChanges(revision: Revision, { gaps }: Plan): 
     changes.push({ name, before: printKeys(before, describe), after: printKeys(after, describeNew) });
   }
   return changes;
+}
+
+function isEnvFile(file: string): boolean {
+  return envNamePattern.test(basename(file));
 }
 
 function printKeys(values: ReadonlyMap<string, Value>, describe: (value: Value, key: string) => string): string {
@@ -37,6 +45,7 @@ function printKeys(values: ReadonlyMap<string, Value>, describe: (value: Value, 
 /** Reads the scalars of a file's encrypted documents by their dotted paths, without SOPS's own metadata. A missing file has none. */
 async function readEncryptedValues(file: string, root: string): Promise<ReadonlyMap<string, Value>> {
   const text = (await readTextWithin(file, root).catch(() => undefined)) ?? "";
+  if (isEnvFile(file) && /^sops_mac=/m.test(text)) return new Map([...readVariables(text)].slice(0, maxValues));
   const documents = readDocumentsAsKubectl(text).documents.filter((document) => isMap(valueAt(document, "sops")));
   const values = new Map<string, Value>();
   let visitCount = 0;

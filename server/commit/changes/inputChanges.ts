@@ -9,11 +9,30 @@ import type { InputChange, Plan } from "../../unit/types/public.ts";
 import type { BuildRecords } from "./buildRecords.ts";
 import { listIncludingFolders, listUnitPaths, type Sides } from "./changedInputs.ts";
 import { listEncryptedChanges } from "./encryptedChanges.ts";
-import { isEncrypted, type Outline, outlineKustomization, outlineObjects, outlineTemplate, outlineValues } from "./inputOutlines.ts";
+import {
+  isEncrypted,
+  type Outline,
+  outlineDefinitions,
+  outlineJsonnet,
+  outlineKustomization,
+  outlineObjects,
+  outlineTemplate,
+  outlineValues,
+  outlineVariables,
+} from "./inputOutlines.ts";
 import { listDifferences, readWrittenObjects } from "./objectVersions.ts";
+import { envNamePattern } from "./textEntries.ts";
 
 /** Further files are only listed by name. */
 const maxFiles = 50;
+const maxTextLength = 256 * 1024;
+const [yamlNamePattern, jsonnetNamePattern] = [/\.ya?ml$/, /\.(?:jsonnet|libsonnet)$/];
+/** The inputs that are not YAML, by their names. The first match counts. */
+const textFormats: readonly { readonly namePattern: RegExp; outline(before: string, after: string): Outline | undefined }[] = [
+  { namePattern: jsonnetNamePattern, outline: outlineJsonnet },
+  { namePattern: /\.tpl$/, outline: outlineDefinitions },
+  { namePattern: envNamePattern, outline: outlineVariables },
+];
 
 export async function listInputChanges(sides: Sides, records: BuildRecords, plan: Plan): Promise<readonly InputChange[]> {
   return [...(await listUnrenderedChanges(sides, records, plan)), ...(await listEncryptedChanges(sides.revision, plan))];
@@ -22,15 +41,20 @@ export async function listInputChanges(sides: Sides, records: BuildRecords, plan
 async function listUnrenderedChanges(sides: Sides, records: BuildRecords, plan: Plan): Promise<readonly InputChange[]> {
   const { head, base, revision } = sides;
   const { unit, gaps } = plan;
-  const isUnrendered = gaps.length > 0 && records.lacksRendering(unit);
-  if (!isUnrendered && !gaps.some(({ cause }) => cause === "not-fetched")) return [];
+  if (gaps.length === 0) return [];
+  const isUnrendered = records.lacksRendering(unit);
+  const lacksPart = isUnrendered || gaps.some(({ cause }) => cause === "not-fetched");
+  // Jsonnet is never run, so it leaves a gap in a unit whose other files are all rendered.
+  const mayBeUnrendered = (file: string): boolean =>
+    lacksPart ? yamlNamePattern.test(file) || findTextFormat(file) !== undefined : jsonnetNamePattern.test(file);
   const generatorPaths = unit.declaration?.isManifest && unit.declaration.renderBlocker ? listUnitPaths(unit, revision.root) : [];
   const isInput = (file: string): boolean =>
     gaps.some((gap) => gap.file === file) ||
+    (jsonnetNamePattern.test(file) && records.listReaders(file).some(({ id }) => id === unit.id)) ||
     [...head.catalog.findUnitsUsing(file), ...base.catalog.findUnitsUsing(toMountPath(revision, file))].some(({ id }) => id === unit.id) ||
     generatorPaths.some((target) => isWithin(file, target));
   const changes: InputChange[] = [];
-  for (const file of revision.changedFiles.filter((file) => /\.ya?ml$/.test(file) && isInput(file)).slice(0, maxFiles)) {
+  for (const file of revision.changedFiles.filter((file) => mayBeUnrendered(file) && isInput(file)).slice(0, maxFiles)) {
     const outline = await outlineInput(sides, plan, file, isUnrendered);
     if (outline !== undefined) changes.push({ name: getRepositoryRelativeName(file, [revision.root]), ...outline });
   }
@@ -46,6 +70,7 @@ async function outlineInput(sides: Sides, plan: Plan, file: string, isUnrendered
     readTextWithin(file, revision.root).catch(() => undefined),
   ]);
   const role = (textAfter === "" ? base.files.getRole(formerFile) : head.files.getRole(file)).kind;
+  if (!yamlNamePattern.test(file)) return role === "template" && !isUnrendered ? undefined : outlineText(file, textBefore, textAfter);
   if (role === "template") return isUnrendered ? outlineTemplate(textBefore, textAfter) : undefined;
   const [before, after] = [parseDocuments(file, textBefore), parseDocuments(file, textAfter)];
   if (before === undefined || after === undefined) return undefined;
@@ -71,6 +96,16 @@ async function outlineInput(sides: Sides, plan: Plan, file: string, isUnrendered
   // A patch or a generator's input may end up in a Secret, whatever kind it names.
   if (role !== "manifest" && !isListedAsResource(sides, file)) return outlineValues(before, after, true);
   return isUnrendered ? outlineObjects(differences) : undefined;
+}
+
+function findTextFormat(file: string): (typeof textFormats)[number] | undefined {
+  return textFormats.find(({ namePattern }) => namePattern.test(basename(file)));
+}
+
+/** These formats are read only roughly, so equal outlines must not pass for proof that an edit has no effect. */
+function outlineText(file: string, before: string, after: string): Outline | undefined {
+  const outline = Math.max(before.length, after.length) > maxTextLength ? undefined : findTextFormat(file)?.outline(before, after);
+  return outline?.before === outline?.after ? undefined : outline;
 }
 
 function isListedAsResource(sides: Sides, file: string): boolean {

@@ -4,9 +4,12 @@ import { deducedType } from "../../../shared/schema/deduced.ts";
 import { printBeforeAndAfter } from "../../checks/printers/public.ts";
 import { redactSecrets } from "../../unit/plan/public.ts";
 import type { InputChange } from "../../unit/types/public.ts";
+import { readJsonnetFields } from "./jsonnetFields.ts";
 import type { ObjectDifference } from "./objectVersions.ts";
+import { readDefinitions, readVariables } from "./textEntries.ts";
 
 export type Outline = Omit<InputChange, "name">;
+type Scalars = ReadonlyMap<string, Value>;
 
 const [maxValues, maxTemplateLength] = [10_000, 256 * 1024];
 /** Any value may end up in a Secret, so only booleans and the values of these keys are shown. */
@@ -23,15 +26,35 @@ const publicPathPattern = /^[\w.:/-]{1,300}(?:\?ref=[\w./-]{1,100})?$/;
 
 /** Prints the scalars of both sides as lines of "key: value". */
 export function outlineValues(documentsBefore: readonly Value[], documentsAfter: readonly Value[], isStructural: boolean): Outline {
-  const [before, after] = [listScalars(documentsBefore), listScalars(documentsAfter)];
+  const hasPublicKey = (key: string): boolean => publicKeyPattern.test(key) || (isStructural && structuralKeyPattern.test(key));
+  return outlineScalars(listScalars(documentsBefore), listScalars(documentsAfter), hasPublicKey);
+}
+
+/** Names the variables of an env file, and shows none of their values. */
+export function outlineVariables(before: string, after: string): Outline {
+  return outlineScalars(readVariables(before), readVariables(after), () => false);
+}
+
+/** Names the templates that a chart's helper file defines. Any of them may be included in a Secret. */
+export function outlineDefinitions(before: string, after: string): Outline {
+  return outlineScalars(readDefinitions(before), readDefinitions(after), () => false);
+}
+
+/** Prints the fields of Jsonnet like values. A function can put any field into a Secret, so a file that mentions one shows only keys. */
+export function outlineJsonnet(textBefore: string, textAfter: string): Outline | undefined {
+  const [before, after] = [readJsonnetFields(textBefore), readJsonnetFields(textAfter)];
+  const mayHoldSecret = /secret/i.test(textBefore + textAfter);
+  return before && after && outlineScalars(before, after, (key) => !mayHoldSecret && publicKeyPattern.test(key));
+}
+
+function outlineScalars(before: Scalars, after: Scalars, hasPublicKey: (key: string) => boolean): Outline {
   // A key that only moved is no change, so both sides list the keys that they share in the new order.
   const sharedKeys = [...after.keys()].filter((key) => before.has(key));
-  const print = (scalars: ReadonlyMap<string, Value>, order = sharedKeys.values()): string =>
+  const print = (scalars: Scalars, order = sharedKeys.values()): string =>
     Array.from(scalars.keys(), (writtenKey) => {
       const key = before.has(writtenKey) && after.has(writtenKey) ? (order.next().value ?? writtenKey) : writtenKey;
       const value = scalars.get(key);
-      const hasPublicKey = publicKeyPattern.test(key) || (isStructural && structuralKeyPattern.test(key));
-      const isPublic = typeof value === "boolean" || (hasPublicKey && /^[\w.:/+^~*<>= -]{0,200}(?:@sha256:\w+)?$/.test(String(value)));
+      const isPublic = typeof value === "boolean" || (hasPublicKey(key) && /^[\w.:/+^~*<>= -]{0,200}(?:@sha256:\w+)?$/.test(String(value)));
       const isChanged = scalars === after && before.has(key) && before.get(key) !== value;
       return `${key}: ${isPublic ? value : isChanged ? "(hidden, changed)" : "(hidden)"}\n`;
     }).join("");
@@ -83,7 +106,7 @@ export function isEncrypted(document: Value): boolean {
 }
 
 /** Lists the scalars by their dotted paths. */
-function listScalars(documents: readonly Value[]): ReadonlyMap<string, Value> {
+function listScalars(documents: readonly Value[]): Scalars {
   const scalars = new Map<string, Value>();
   let visitCount = 0;
   function visit(value: Value, path: string): void {

@@ -188,6 +188,14 @@ describe("a changed file", () => {
     test("has no effect if only its comment changes", async () =>
       expect(await prepare(before, { "apps/a.yaml": `# Note\n${settings("a")}` }).getComment()).toMatch(/^### No changes: /));
 
+    test("names the changed keys of an encrypted env file", async () => {
+      const env = (word: string): Files => ({ "apps/b.env": `A=ENC[data:a]\nB=ENC[data:${word}]\nsops_mac=ENC[data:${word}]\n` });
+      const generator = { "apps/kustomization.yaml": "namespace: shop\nsecretGenerator: [{name: env, envs: [b.env]}]\n" };
+      const comment = await prepare({ ...before, ...generator, ...env("planted-a") }, env("planted-b")).getComment();
+      expect(comment).toContain("diff\n-B: (encrypted)\n+B: (changed)\n```");
+      expect(comment).not.toContain("planted");
+    });
+
     test("shows the deletion of a generated object's predecessor", async () => {
       const comment = await prepare(before, { "apps/a.env": "LEVEL=debug\n" }).getComment();
       expect(comment).toMatch(/^### Apply plan: 1 to create, 1 to delete.*- {2}LEVEL: info\n\+ {2}LEVEL: debug/s);
@@ -377,6 +385,11 @@ describe("an input beside a gap", () => {
       "apps/a.env changed: outOfScope",
     ));
 
+  test("names the variables that change in an env file, and no value", async () => {
+    const comment = await prepare(before, { "apps/a.env": "LEVEL=info\nSIZE=1\n" }).getComment();
+    expect(comment).toContain("apps/a.env of apps</code></summary>\n\n```diff\n+SIZE: (hidden)\n```");
+  });
+
   test("shows a remote base's new version", async () =>
     expect(await prepare(before, { "apps/kustomization.yaml": listing(`a.yaml, ${remote("v2")}`) }).getComment()).toMatch(
       /^-resources: .*ref=v1\n\+resources: .*ref=v2$/m,
@@ -425,6 +438,25 @@ describe("a unit that cannot be rendered", () => {
     const comment = await prepare({ ...umbrella, ...underArgo, ...templates("a") }, templates("b")).getComment();
     expect(comment).toContain('+data: {mode: "{{ .Values.b }}"}');
     expect(comment).toContain("+(hidden, changed)");
+    expect(comment).not.toContain("planted");
+  });
+
+  test("names the helper templates that change", async () => {
+    const helpers = (value: string): Files => ({
+      "chart/templates/_helpers.tpl": `{{- define "shop.name" }}shop{{ end }}\n{{- define "shop.word" }}planted-${value}{{ end }}\n`,
+    });
+    const comment = await prepare({ ...umbrella, ...underArgo, ...helpers("a") }, helpers("b")).getComment();
+    expect(comment).toContain('diff\n-define "shop.word": (hidden)\n+define "shop.word": (hidden, changed)\n');
+    expect(comment).not.toContain("planted");
+  });
+
+  test.each<[string, Files]>([
+    ["nothing is known to apply", {}],
+    ["Argo CD evaluates", { "argo/shop.yaml": toYaml(application("shop", "apps")) }],
+  ])("shows the fields of Jsonnet that %s", async (_, deployer) => {
+    const source = (count: number): Files => ({ "apps/web.jsonnet": `{ spec: { replicas: ${count}, word: 'planted-${count}' } }\n` });
+    const comment = await prepare({ ...deployer, ...source(1) }, source(0)).getComment();
+    expect(comment).toContain("+spec.replicas: 0\n+spec.word: (hidden, changed)\n");
     expect(comment).not.toContain("planted");
   });
 });
