@@ -113,7 +113,9 @@ export function createBaseComparison(sides: Sides, changes: UnitChanges, findClu
       findOtherCause: () => findOtherCause(plan.unit, versions),
       planBase,
     });
-    return [...new Set(checked.unapplied?.map(({ note }) => note))].reduce(withNote, checked);
+    const comparisonNotes = checked.notes?.filter((note) => !plan.notes?.includes(note)) ?? [];
+    const noted = [...new Set(checked.unapplied?.map(({ note }) => note))].reduce(withNote, checked);
+    return comparisonNotes.length === 0 ? noted : { ...noted, comparisonNotes };
   }
 
   async function planFormerUnit(unit: ApplyUnit): Promise<Plan | undefined> {

@@ -122,7 +122,11 @@ function showDifferingObjects(plan: Plan, { differences }: ObjectVersions, conte
     } else if (entries.length > 0) showSentObject(entries, difference);
     else if (context.isWhole) showMissingObject(difference.before.at(-1), after);
   }
-  const objects = [...plan.objects.map((planned) => replacements.get(planned) ?? planned), ...missingObjects];
+  const markIfUnchecked = (planned: PlannedObject): PlannedObject =>
+    planned.action === "notChecked" && differences.get(getObjectId(planned.object))?.after.length
+      ? { ...planned, differsFromBase: true }
+      : planned;
+  const objects = [...plan.objects.map((planned) => replacements.get(planned) ?? planned), ...missingObjects].map(markIfUnchecked);
   return unapplied.length === 0 ? { ...plan, objects } : { ...plan, objects, unapplied };
 }
 

@@ -23,7 +23,8 @@ export function withRenderedDiff(
   if (!hasStates) return planned;
   const toState = (version: ObjectVersion | undefined): ObjectState | undefined => version && { object: version.value, managedFields: [] };
   const { type = deducedType, names = { aliases: {}, us: [] }, locate = () => undefined } = planned.states ?? {};
-  return { ...planned, states: { before: toState(before), after: toState(after), type, names, isUnknown: () => false, locate } };
+  const sides = { before: toState(before), after: toState(after), areRenderings: true } as const;
+  return { ...planned, states: { ...sides, type, names, isUnknown: () => false, locate } };
 }
 
 export function toUnchanged({ states: _, restartsPods: __, ...planned }: PlannedObject): PlannedObject {

@@ -168,6 +168,9 @@ function selectTargetPlans(snapshot: PlanSnapshot, target: PreviewTarget, file: 
   }
   const commitPlan = findCommitPlan(snapshot, target.unit);
   if (commitPlan === undefined) return filePlans.filter(({ unit }) => unit.id === target.unit);
+  // An open file's plan has no base, so it has no diff for an object that was not checked.
+  if (commitPlan.objects.some(({ object, differsFromBase }) => differsFromBase && getViewObjectId(object) === target.object))
+    return [commitPlan];
   const ownPlans = filePlans.filter((plan) => findCoveringPlan([commitPlan], plan) !== undefined);
   const doOwnPlansStand = ownPlans.every((plan) => chooseUnitPlan(snapshot, plan) === plan);
   return doOwnPlansStand && containsTargetObjects(ownPlans, target, commitPlan) ? ownPlans : [commitPlan];

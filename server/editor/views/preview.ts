@@ -124,7 +124,8 @@ function buildObjectDiff({ id, plan, planned }: PreviewedObject, plans: readonly
 }
 
 function describeLeftSide(planned: PlannedObject): string {
-  const { action, live } = planned;
+  const { action, live, states } = planned;
+  if (states?.areRenderings) return states.before === undefined ? "Not in the base revision" : "As the base revision renders it";
   const place = getPlaceName(planned);
   // A CRD from a chart's crds/ is planned without a live state.
   const isAbsent = action === "create" || live?.state === "absent";
@@ -153,7 +154,7 @@ function formatFindingAsDiffComment(finding: ObjectFinding<PlanFinding>, { state
   return `✖ Conflict with ${formatList([...new Set(finding.managers.map((manager) => getManagerDisplayName(manager, states.names)))])}`;
 }
 
-function chooseDiffRightSide({ action, verdict, verified, states: plannedStates }: PlannedObject): {
+function chooseDiffRightSide({ action, verdict, verified, differsFromBase, states: plannedStates }: PlannedObject): {
   readonly states: ObjectBeforeAndAfter;
   readonly caption: string;
 } {
@@ -162,6 +163,11 @@ function chooseDiffRightSide({ action, verdict, verified, states: plannedStates 
   if (verified?.object !== undefined)
     return { states: { before, after: { object: verified.object }, type }, caption: "After the apply, as the dry run returned it" };
   if (action === "delete") return { states, caption: "Deleted" };
+  if (differsFromBase && plannedStates?.after !== undefined)
+    return {
+      states,
+      caption: plannedStates.areRenderings ? "As your files render it. The result is unknown" : "A possible result of the apply",
+    };
   // Show the live object on both sides, because an empty right side would look like a deletion.
   if (action === "notChecked" || states.after === undefined)
     return {

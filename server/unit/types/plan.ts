@@ -63,6 +63,8 @@ export interface Plan {
   readonly warnings: readonly string[];
   /** Assumptions made while rendering, such as the version that a version range resolved to. */
   readonly notes?: readonly string[];
+  /** Those of `notes` that say how the plan relates to the base, such as why an object changes although its rendering does not. */
+  readonly comparisonNotes?: readonly string[];
   readonly texts: SourceTexts;
   /** The changed inputs of whatever was not rendered, such as a chart that was not fetched. Also the changed SOPS files. */
   readonly inputChanges?: readonly InputChange[];
@@ -265,6 +267,8 @@ export interface PlannedObject extends SourceLocation, Partial<ObjectOutcome> {
    * `runsAgain`: it runs, although it is unchanged.
    */
   readonly hook?: { readonly isCounted: boolean; readonly runsAgain?: true };
+  /** Set for an object that was not checked, and whose rendering differs from that of the base. Its `states` show how. */
+  readonly differsFromBase?: true;
   readonly verified?: DryRunReport;
   /** The input for further predictions, such as a migration. Must never be printed. Present only if `PlanOptions.snapshots` is set. */
   readonly snapshot?: Snapshot;
@@ -282,6 +286,8 @@ export interface BeforeAfterStates {
    * unknown.
    */
   readonly after: ObjectState | undefined;
+  /** Set if `before` and `after` are not stored objects, but the renderings of the base and of the head. */
+  readonly areRenderings?: true;
   readonly type: SchemaType;
   readonly names: ManagerNameSettings;
   /** Whether a field's value after the apply is only known at apply time. */

@@ -61,6 +61,9 @@ export function buildChangesTree(changes: Changes): ChangesTree | undefined {
     plans,
     (finding) => finding.isPreexisting === true && finding.severity !== "information" && !blockers.has(finding),
   );
+  const uncheckedFiles = comparisons.flatMap((comparison) => comparison.uncheckedFiles ?? []);
+  const acceptedFiles = uncheckedFiles.filter(({ status }) => status === "outOfScope").map(buildFileNode);
+  const notes = [...new Set(plans.flatMap(({ comparisonNotes = [] }) => comparisonNotes))].map((note) => createNote("note", note));
   const notChecked = [
     ...comparisons.flatMap(({ problem }) =>
       problem === undefined ? [] : createNote("problem", "Changes", { description: problem, outcome: "notChecked" }),
@@ -68,8 +71,8 @@ export function buildChangesTree(changes: Changes): ChangesTree | undefined {
     ...comparisons
       .flatMap(({ skippedFiles = [] }) => skippedFiles)
       .map(({ file, reason }) => createNote(file, path.basename(file), { description: reason, outcome: "notChecked" })),
-    ...comparisons.flatMap(({ uncheckedFiles }) => selectUncountedFiles(uncheckedFiles)).map(buildFileNode),
-    ...allPlans.flatMap(buildUncheckedNodes),
+    ...selectUncountedFiles(uncheckedFiles).map(buildFileNode),
+    ...nestCountedFiles(allPlans.flatMap(listUncheckedRows), uncheckedFiles),
   ];
   const verdict = describeVerdict(changes, causedPlans, notChecked.length);
   const nodes = [
@@ -85,6 +88,8 @@ export function buildChangesTree(changes: Changes): ChangesTree | undefined {
       { outcome: "notChecked", description: notChecked[0]?.description ?? "" },
       notChecked,
     ),
+    ...createGroup("outOfScope", "Out of scope", { description: formatList(acceptedFiles.map(({ label }) => label)) }, acceptedFiles),
+    ...createGroup("notes", formatCount(notes.length, "note"), { description: notes[0]?.label ?? "" }, notes),
     ...buildOldProblemsNode(oldProblems),
     ...(isSimulated ? [buildClusterNode(plans[0], clusterProblem)] : []),
     ...(comparisons.some(({ coversOnlyUnpushed }) => coversOnlyUnpushed) ? [chooseBaseNode] : []),
@@ -258,7 +263,7 @@ function buildUnitNode(plan: Plan): readonly OwnershipTreeNode[] {
 }
 
 function buildObjectNode(plan: Plan, planned: PlannedObject): OwnershipTreeNode {
-  const { object, action, fate, notChecked } = planned;
+  const { object, action, fate, notChecked, differsFromBase } = planned;
   const { namespace } = getStoredKey(planned);
   // The name comes first, since a long kind would push it out of the view.
   const label = toSanitizedLine([namespace, object.name].filter(Boolean).join("/"));
@@ -274,7 +279,7 @@ function buildObjectNode(plan: Plan, planned: PlannedObject): OwnershipTreeNode 
     source: toFileLocation(plan, planned),
     target: { uri: toUri(plan.unit.declaredAt.file), unit: plan.unit.id, object: id },
     isLive: hasManagers(plan, planned),
-    ...(notChecked === undefined && { runs: "preview" }),
+    ...((notChecked === undefined || differsFromBase) && { runs: "preview" }),
   };
 }
 
@@ -298,14 +303,36 @@ function buildUnappliedNode(unapplied: UnappliedChange): OwnershipTreeNode {
   });
 }
 
-function buildUncheckedNodes(plan: Plan): readonly OwnershipTreeNode[] {
+/** The row of a gap, or of an object that was not checked. */
+interface UncheckedRow {
+  readonly node: OwnershipTreeNode;
+  readonly reason: string | undefined;
+}
+
+function listUncheckedRows(plan: Plan): readonly UncheckedRow[] {
   const label = toSanitizedLine(plan.unit.name);
-  const objects = plan.objects.filter(({ action }) => action === "notChecked").map((planned) => buildObjectNode(plan, planned));
-  const gaps = buildNotCheckedNodes(plan).map((node, index) => ({
-    ...node,
-    label,
-    ...(plan.gaps[index]?.cause === "not-fetched" && { runs: "download" as const }),
-  }));
+  const objects = plan.objects
+    .filter(({ action }) => action === "notChecked")
+    .map((planned) => ({ node: buildObjectNode(plan, planned), reason: planned.notChecked?.reason }));
+  const gaps = buildNotCheckedNodes(plan).map((node, index): UncheckedRow => {
+    const { cause, reason } = plan.gaps[index] ?? {};
+    return { node: { ...node, label, ...(cause === "not-fetched" && { runs: "download" }) }, reason };
+  });
+  const rows = [...gaps, ...objects];
   // Another cluster's unit has the same reason for each of its objects.
-  return isForOtherCluster(plan) ? [...gaps, ...objects].slice(0, 1).map((node) => ({ ...node, label })) : [...gaps, ...objects];
+  return isForOtherCluster(plan) ? rows.slice(0, 1).map((row) => ({ ...row, node: { ...row.node, label } })) : rows;
+}
+
+/** Names each changed file that a plan counts as not checked below the first row with its reason, unless it is an object's own manifest. */
+function nestCountedFiles(rows: readonly UncheckedRow[], files: readonly ChangedFile[]): readonly OwnershipTreeNode[] {
+  const manifestUris = new Set(rows.flatMap(({ node }) => (node.kind === "object" ? node.source?.uri : [])));
+  const filesByReason = groupBy(
+    files.filter(({ file, status, isCountedInPlan }) => isCountedInPlan && status !== "outOfScope" && !manifestUris.has(toUri(file))),
+    ({ reason }) => reason,
+  );
+  const rowsByReason = groupBy(rows, ({ reason }) => reason);
+  return rows.map((row) => {
+    const ownFiles = rowsByReason.get(row.reason)?.[0] === row ? filesByReason.get(row.reason) : undefined;
+    return ownFiles === undefined ? row.node : { ...row.node, children: makeIdsUnique(ownFiles.map(buildFileNode)) };
+  });
 }

@@ -181,7 +181,9 @@ test("a change that is out of scope is still a change", async () => {
   };
   const { remove, viewWith } = await start({}, { ...applications, ...files });
   await remove("db");
-  expect(await viewWith("1 changed file out of scope")).not.toContain("No object changes");
+  const view = await viewWith("1 changed file out of scope");
+  expect(view).not.toContain("No object changes");
+  expect(view).toContain("Out of scope (settings.yaml)\n  settings.yaml (deleted; loses ConfigMap shop/db");
 });
 
 test("an object that kubectl leaves behind is a change", async () => {

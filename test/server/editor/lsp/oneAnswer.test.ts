@@ -31,7 +31,7 @@ test("solving a conflict does not make the folder's other conflicts mine", async
   const { type, viewWith, getTree, getStatus, getLenses, getProblems, editor } = await start();
   await type("plain/web.yaml", "replicas: 3", "replicas: 5");
   expect(await viewWith("old problem")).toMatch(
-    /\nNo object changes \(from your edits\)\n1 old problem in api.yaml\n {2}.*\(api.yaml:7\)$/,
+    /\nNo object changes \(from your edits\)\n1 note .*\n {2}.* but not from the cluster\n1 old problem in api.yaml\n {2}.*\(api.yaml:7\)$/,
   );
   expect((await getTree())?.harmCount).toBe(0);
   expect(await getStatus("plain/web.yaml")).toMatchObject({ icon: "unchanged", text: expect.stringMatching(/^no change/) });
@@ -188,7 +188,7 @@ async function expectAgreement(workspace: EditedRepository, models: readonly Fil
     const listed = problems.filter((problem) => problem.startsWith(file));
     const isEdited = getText(model).replicas !== 3 || getText(model).tag !== 1;
     const action = fails(model) ? "fail" : getText(model).tag === 1 ? "unchanged" : "update";
-    const [, shownAction] = new RegExp(`^ {2}(\\w+) shop/${name} `, "m").exec(view) ?? [];
+    const [, shownAction] = new RegExp(`^ {2}(\\w+) shop/${name} \\(`, "m").exec(view) ?? [];
     // An object that is as committed is listed only if it stops the edit of another.
     if (isEdited || shownAction !== undefined) expect(shownAction ?? "unchanged").toBe(action);
     if (typed === undefined) {
