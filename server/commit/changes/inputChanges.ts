@@ -41,10 +41,10 @@ export async function listInputChanges(sides: Sides, records: BuildRecords, plan
 async function listUnrenderedChanges(sides: Sides, records: BuildRecords, plan: Plan): Promise<readonly InputChange[]> {
   const { head, base, revision } = sides;
   const { unit, gaps } = plan;
-  if (gaps.length === 0) return [];
-  const isUnrendered = records.lacksRendering(unit);
+  const isUnrendered = gaps.length > 0 && records.lacksRendering(unit);
   const lacksPart = isUnrendered || gaps.some(({ cause }) => cause === "not-fetched");
   // Jsonnet is never run, so it leaves a gap in a unit whose other files are all rendered.
+  if (!lacksPart && !gaps.some(({ cause }) => cause === "unsupported")) return [];
   const mayBeUnrendered = (file: string): boolean =>
     lacksPart ? yamlNamePattern.test(file) || findTextFormat(file) !== undefined : jsonnetNamePattern.test(file);
   const generatorPaths = unit.declaration?.isManifest && unit.declaration.renderBlocker ? listUnitPaths(unit, revision.root) : [];
@@ -70,6 +70,8 @@ async function outlineInput(sides: Sides, plan: Plan, file: string, isUnrendered
     readTextWithin(file, revision.root).catch(() => undefined),
   ]);
   const role = (textAfter === "" ? base.files.getRole(formerFile) : head.files.getRole(file)).kind;
+  // Jsonnet that a kustomization reads is a generator's data, and may be a Secret's value as a whole.
+  if (role === "overlayInput" && jsonnetNamePattern.test(file)) return undefined;
   if (!yamlNamePattern.test(file)) return role === "template" && !isUnrendered ? undefined : outlineText(file, textBefore, textAfter);
   if (role === "template") return isUnrendered ? outlineTemplate(textBefore, textAfter) : undefined;
   const [before, after] = [parseDocuments(file, textBefore), parseDocuments(file, textAfter)];

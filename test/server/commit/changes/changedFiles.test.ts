@@ -390,6 +390,12 @@ describe("an input beside a gap", () => {
     expect(comment).toContain("apps/a.env of apps</code></summary>\n\n```diff\n+SIZE: (hidden)\n```");
   });
 
+  test("shows nothing of Jsonnet that a generator puts into a Secret", async () => {
+    const kustomization = `${before["apps/kustomization.yaml"]}secretGenerator: [{name: code, namespace: shop, files: [a.jsonnet]}]\n`;
+    const files = { ...before, "apps/kustomization.yaml": kustomization, "apps/a.jsonnet": "{ tag: 'planted-a' }" };
+    expect(await prepare(files, { "apps/a.jsonnet": "{ tag: 'planted-b' }" }).getComment()).not.toContain("planted");
+  });
+
   test("shows a remote base's new version", async () =>
     expect(await prepare(before, { "apps/kustomization.yaml": listing(`a.yaml, ${remote("v2")}`) }).getComment()).toMatch(
       /^-resources: .*ref=v1\n\+resources: .*ref=v2$/m,
