@@ -13,6 +13,7 @@ import {
   decodeText,
   getErrorCode,
   isInputName,
+  joinName,
   listFolder,
   manifestExtensions,
   parseCrds,
@@ -146,23 +147,23 @@ async function listInputFiles(
   const absolutePath = path.resolve(cwd, name);
   try {
     if (!(await statPath(absolutePath)).isDirectory()) return [{ name, path: absolutePath, isNamed: true }];
-    const files: string[] = [];
-    const folders = [name];
+    const files: InputLocation[] = [];
+    const folders = [{ name, path: absolutePath }];
     // Like kubectl, does not follow symlinks to folders.
     for (const folder of folders) {
-      for (const entry of await listFolder(path.resolve(cwd, folder))) {
-        const entryName = path.join(folder, entry.name);
+      const isInNamedFolder = folder.path === absolutePath;
+      for (const entry of await listFolder(folder.path)) {
+        // Only the name that the user typed can need normalizing.
+        const entryName = isInNamedFolder ? path.join(name, entry.name) : folder.name + path.sep + entry.name;
+        const location = { name: entryName, path: joinName(folder.path, entry.name) };
         if (!entry.isDirectory()) {
-          if (isInputName(entry.name, entry.parentPath, onVendorFolder !== undefined)) files.push(entryName);
+          if (isInputName(entry.name, entry.parentPath, onVendorFolder !== undefined))
+            files.push({ ...location, isNamed: false, isInNamedFolder });
         } else if (recursive && entry.name === "vendor" && onVendorFolder !== undefined) onVendorFolder(entryName);
-        else if (recursive && entry.name !== ".git") folders.push(entryName);
+        else if (recursive && entry.name !== ".git") folders.push(location);
       }
     }
-    if (files.length > 0)
-      return files.sort().map((fileName) => {
-        const file = path.resolve(cwd, fileName);
-        return { name: fileName, path: file, isNamed: false, isInNamedFolder: path.dirname(file) === absolutePath };
-      });
+    if (files.length > 0) return files.sort((a, b) => (a.name < b.name ? -1 : 1));
     const hint = recursive ? "" : "; add -R to include subfolders";
     return [{ problem: describeUnreadable(name, `no ${manifestExtensions.join(", ")} file in this folder${hint}`) }];
   } catch (error) {

@@ -5,8 +5,8 @@ import { defaultSettings, settings } from "../../shared/settings.ts";
 import type { WorkspaceOptions } from "../commit/planner/public.ts";
 import type { Cluster } from "../io/cluster/ports.ts";
 import {
+  createRepositoryRootFinder,
   findProgramOutsideRoots,
-  findRepositoryRoot,
   findStats,
   isWithin,
   manifestExtensions,
@@ -89,5 +89,6 @@ export async function toSavedLiveFilesOptions(
  */
 export function findRepositoryRoots(files: readonly (string | undefined)[], cwd: string): readonly string[] {
   const folders = new Set(files.flatMap((file) => (file === undefined ? [] : [path.dirname(file)])));
-  return [...new Set([...folders].map((folder) => findRepositoryRoot(folder) ?? (isWithin(folder, cwd) ? cwd : folder)))];
+  const findRoot = createRepositoryRootFinder();
+  return [...new Set([...folders].map((folder) => findRoot(folder) ?? (isWithin(folder, cwd) ? cwd : folder)))];
 }

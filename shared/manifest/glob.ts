@@ -24,14 +24,23 @@ export function parseGlob(glob: string): Glob {
   if (findGlobLimitError(glob) !== undefined) return { test: () => false };
   const alternatives = expandBraces(glob).map((alternative) => alternative.replace(/(^|\/)\*\*$/, "$1**/*").split("/"));
   const literalEndings = alternatives.map((globSegments) => globSegments.at(-1)?.split(/[*?]/).at(-1) ?? "");
+  const plainPrefixes = alternatives.map(findPlainSearchPrefix);
   return {
-    test(path) {
-      // A search tests every file of a repository, and most differ in their last characters.
-      if (!literalEndings.some((ending) => path.endsWith(ending))) return false;
-      const pathSegments = path.split("/");
-      return alternatives.some((globSegments) => matchesWildcards(globSegments, pathSegments, "**", matchesPathSegment));
-    },
+    test: (path) =>
+      alternatives.some((globSegments, index) => {
+        // A search tests every file of a repository, and most differ in their last characters.
+        if (!path.endsWith(literalEndings[index] ?? "")) return false;
+        const prefix = plainPrefixes[index];
+        return prefix === undefined ? matchesWildcards(globSegments, path.split("/"), "**", matchesPathSegment) : path.startsWith(prefix);
+      }),
   };
+}
+
+/** For a glob that takes all files with one ending below a fixed folder, that folder with its slash. */
+function findPlainSearchPrefix(globSegments: readonly string[]): string | undefined {
+  const [folders, [stars, name = ""]] = [globSegments.slice(0, -2), globSegments.slice(-2)];
+  const isPlain = stars === "**" && /^\*[^*?]*$/.test(name) && !folders.some((folder) => /[*?]/.test(folder));
+  return isPlain ? folders.map((folder) => `${folder}/`).join("") : undefined;
 }
 
 /** The folder below which every match lies: the part before the first wildcard. */

@@ -97,9 +97,14 @@ export async function findAffectedUnits(sides: Sides): Promise<UnitChanges> {
     findFormerOfLiveUnit(base, unit);
   const records = await createBuildRecords(sides);
 
-  /** A parent outside the run is not visited, although its patches change the unit. */
+  /**
+   * A parent outside the run is not visited, although its patches change the unit. The manual install of a folder that applies itself
+   * counts only for the unit that it declares, which builds the same folder for all below it.
+   */
   const hasReachedOuterParent = ({ parent }: ApplyUnit): boolean =>
-    listUnitAndAncestors(parent).some((ancestor) => !head.selections.has(ancestor.id) && reach.includes(ancestor));
+    listUnitAndAncestors(parent).some(
+      (ancestor) => (ancestor === parent || !ancestor.isBootstrap) && !head.selections.has(ancestor.id) && reach.includes(ancestor),
+    );
   const needsComparison = ({ unit, former }: UnitPair): boolean =>
     former === undefined ||
     isRedeclared(former, unit) ||
@@ -278,6 +283,8 @@ function standsForFiles({ source, declaration }: ApplyUnit): boolean {
 function isRedeclared({ declaration: before }: ApplyUnit, { declaration: after }: ApplyUnit): boolean {
   // A deployer object that was read from the cluster is no part of the change.
   if (after?.isLive) return false;
+  // Base and head share the parse of a file that has not changed.
+  if (before?.value === after?.value) return false;
   return (before && printDeclaration(before)) !== (after && printDeclaration(after));
 }
 

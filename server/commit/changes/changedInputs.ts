@@ -41,7 +41,7 @@ export interface FileClosure {
 /** Loads the texts of the working tree's YAML and JSON files, by path. */
 export type LoadTexts = () => Promise<ReadonlyMap<string, string>>;
 
-export function createTextLoader({ head, revision: { root } }: Sides): LoadTexts {
+export function createTextLoader({ head, revision: { root } }: Omit<Sides, "base">): LoadTexts {
   async function loadTexts(): Promise<ReadonlyMap<string, string>> {
     const repository = await head.files.index.getRepository(path.join(root, ".git"));
     const texts = new Map<string, string>();

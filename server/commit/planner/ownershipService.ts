@@ -12,6 +12,7 @@ import type { ChangeSinceBase } from "../causes/findCause.ts";
 import { createCauseLocator } from "../causes/locateCauses.ts";
 import { findAffectedUnits } from "../changes/affectedUnits.ts";
 import { type BaseComparison, createBaseComparison } from "../changes/againstBase.ts";
+import { isOutOfReach } from "../changes/outOfReach.ts";
 import { createCommit } from "../ordering/commit.ts";
 import type { CommitUnit } from "../ordering/model.ts";
 import { createEnvironmentNamer } from "../placement/environments.ts";
@@ -101,6 +102,9 @@ export function createOwnershipService(workspace: Workspace, serviceOptions: Ser
 
   return {
     async findUnits(namedInputs, { only, whole = false, base, shard } = {}) {
+      // The editor keeps both indexes for the next edit, so it always reads them.
+      if (flags && base?.keepsUnaffected === false && only === undefined && (await isOutOfReach(planner, base.revision, namedInputs)))
+        return [];
       if (base !== undefined) formerTexts = readFormerTexts(base.revision);
       const inputSelections = await planner.selectUnits(namedInputs, only, base?.isSimulated);
       if (base !== undefined) prefetchChangedUnit(planner, inputSelections, new Set(base.revision.changedFiles));

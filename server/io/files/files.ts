@@ -15,8 +15,9 @@ import { createRepositoryIndex, type RepositoryIndex } from "./index/repositoryI
 import { explainUndeployedFile } from "./index/undeployedFiles.ts";
 import { createUnindexedPaths, type UnindexedPath, type UnindexedPaths } from "./index/unindexedPaths.ts";
 import { createParsedFileCache } from "./parsedFiles.ts";
+import { toAbsolutePath } from "./paths.ts";
 import { createProjectConfigs, type ProjectConfigs, projectConfigName } from "./projectConfig.ts";
-import { limitExceededCode, readTextFile, resolveRealPath, type UnreadableFileHandler } from "./regularFile.ts";
+import { limitExceededCode, listPossiblePaths, readTextFile, resolveRealPath, type UnreadableFileHandler } from "./regularFile.ts";
 import { createSavedLiveObjectIndex, type SavedLiveObject, type SavedLiveObjectIndex, type SavedLiveObjectQuery } from "./savedObjects.ts";
 
 /** How a file is used, which decides whether it is compared directly with live objects. */
@@ -189,7 +190,7 @@ export function createWorkspaceFiles(initialOptions: WorkspaceFilesOptions): Wor
   };
 
   function findRole(file: string): FileRole {
-    const absolutePath = path.resolve(file);
+    const absolutePath = toAbsolutePath(file);
     if (isSavedLive(absolutePath)) return { kind: "savedLive" };
     if (path.basename(absolutePath) === projectConfigName) return { kind: "rules" };
     if (kustomizationNames.includes(path.basename(absolutePath))) return { kind: "kustomization" };
@@ -223,7 +224,7 @@ export function createWorkspaceFiles(initialOptions: WorkspaceFilesOptions): Wor
       if (touchedFiles.some((file) => kustomizationNames.includes(path.basename(file)))) areKustomizationsCurrent = false;
     },
     async refresh(manifestFiles = []) {
-      const files = new Set(manifestFiles.map((file) => path.resolve(file)));
+      const files = new Set(manifestFiles.map(toAbsolutePath));
       const allowedRoots = await resolveAllowedRoots();
       const hasSavedChanged = await savedObjects.refresh({ globs: listLiveGlobs(), roots: options.roots, allowedRoots });
       const collectFolders = (): ReadonlySet<string> => new Set([...files].map((file) => path.dirname(file)));
@@ -276,7 +277,7 @@ export function createWorkspaceFiles(initialOptions: WorkspaceFilesOptions): Wor
     },
     mayHaveSubstitutedVariables: (file) =>
       !index.hasCompletedFirstScan() ||
-      listFolderAndAncestors(path.resolve(file))
+      listFolderAndAncestors(toAbsolutePath(file))
         .flatMap(index.findNaming)
         .some(({ substitutesVariables }) => substitutesVariables),
     hasNamespace: (name) => customKinds.hasNamespace(name, listNewNamespaceNames),
@@ -291,7 +292,7 @@ export function createWorkspaceFiles(initialOptions: WorkspaceFilesOptions): Wor
     isTransformedBeforeApply: (file) => findModifyingFile(file) !== undefined,
     findFirstUnindexedPath: () => indexGaps.findFirst() ?? kustomizationGaps.findFirst(),
     getWorkspaceScope: () => ({ repositoryRoots: getRepositoryRoots(), trusted: options.trusted !== false }),
-    listAppliedFolders: (file) => findAppliedFoldersOf(path.resolve(file)),
+    listAppliedFolders: (file) => findAppliedFoldersOf(toAbsolutePath(file)),
     getRole: (file) => getOrCompute(caches.roles, file, () => findRole(file)),
     async isSaved(file, text) {
       const content = readTextFile(path.resolve(file), 4 * text.length + 3);
@@ -324,11 +325,13 @@ function findRoleInChart(file: string, isChart: (folder: string) => boolean): "v
 
 /** Lists the possible locations of the Chart.yaml for a file in this folder. */
 function listPossibleChartFiles(folder: string): readonly string[] {
-  return [folder, ...listTemplateFoldersAbove(folder).map((templatesFolder) => path.dirname(templatesFolder))].map(getChartFile);
+  return [folder, ...listTemplateFoldersAbove(folder).map((templatesFolder) => path.dirname(templatesFolder))].flatMap((chartFolder) =>
+    listPossiblePaths(chartFolder, ["Chart.yaml"]),
+  );
 }
 
 function listTemplateFoldersAbove(folder: string): readonly string[] {
-  return listFolderAndAncestors(folder).filter((ancestor) => path.basename(ancestor) === "templates");
+  return folder.includes("templates") ? listFolderAndAncestors(folder).filter((ancestor) => path.basename(ancestor) === "templates") : [];
 }
 
 function getChartFile(folder: string): string {

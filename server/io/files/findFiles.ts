@@ -1,8 +1,18 @@
 /** Glob search and path helpers. The search skips folders that hold none of the workspace's own manifests, and is bounded in size. */
+
 import path from "node:path";
-import { memoize } from "../../../shared/fieldpath/collections.ts";
+import { getOrCompute, memoize } from "../../../shared/fieldpath/collections.ts";
 import { findGlobLimitError, getGlobBaseFolder, parseGlob } from "../../../shared/manifest/glob.ts";
-import { getErrorCode, limitExceededCode, listFolder, pathExistsSync, resolveRealPath, type UnreadableFileHandler } from "./regularFile.ts";
+import { toAbsolutePath, toRelativePath } from "./paths.ts";
+import {
+  getErrorCode,
+  limitExceededCode,
+  listFolder,
+  listPossiblePaths,
+  pathExistsSync,
+  resolveRealPath,
+  type UnreadableFileHandler,
+} from "./regularFile.ts";
 
 const skippedFolders: ReadonlySet<string> = new Set([".git", "node_modules"]);
 const maxDirectoryEntries = 200_000;
@@ -30,7 +40,8 @@ const parseAllowedGlobs = memoize((scope: GlobScope) => resolveAllowedGlobs(scop
 
 /** Whether a file's path matches one of the globs, without looking at the disk. */
 export function matchesAnyGlob(file: string, scope: GlobScope): boolean {
-  const slashPath = toSlashes(path.resolve(file));
+  if (scope.globs.length === 0) return false;
+  const slashPath = toSlashes(toAbsolutePath(file));
   return parseAllowedGlobs(scope).some((glob) => glob.test(slashPath));
 }
 
@@ -78,16 +89,17 @@ async function walkGlob(glob: string, { allowedRoots }: GlobScope, onUnread: Unr
       break;
     }
     const currentFolder = folder;
-    const folderEntries = await listFolder(path.resolve(currentFolder)).catch((error: unknown) => {
+    const folderEntries = await listFolder(toAbsolutePath(currentFolder)).catch((error: unknown) => {
       if (getErrorCode(error) !== "ENOENT") onUnread(currentFolder, getErrorCode(error));
       return [];
     });
+    const prefix = folder.endsWith("/") ? folder : `${folder}/`;
     for (const entry of folderEntries) {
       entryCount++;
-      const entryPath = `${folder.replace(/\/$/, "")}/${entry.name}`;
+      const entryPath = prefix + entry.name;
       if (entry.isDirectory()) {
         if (!skippedFolders.has(entry.name)) pendingFolders.push(entryPath);
-      } else if (pattern.test(entryPath)) files.push(path.normalize(entryPath));
+      } else if (pattern.test(entryPath)) files.push(toAbsolutePath(entryPath));
     }
   }
   return files;
@@ -96,7 +108,7 @@ async function walkGlob(glob: string, { allowedRoots }: GlobScope, onUnread: Unr
 /** A file's display name: its path relative to its root, if it is inside one. */
 export function getDisplayName(file: string, roots: readonly string[]): string {
   const root = roots.find((candidate) => isWithin(file, candidate));
-  return root === undefined ? file : path.relative(root, file);
+  return root === undefined ? file : toRelativePath(root, file);
 }
 
 /** Whether a path is inside one of the folders after resolving symlinks. */
@@ -110,7 +122,7 @@ export function isWithin(file: string, folder: string): boolean {
   // Resolving both paths is slow, and thousands of files are compared with the same few roots.
   if (file === folder) return true;
   if (file.startsWith(folder) && file[folder.length] === path.sep && folder !== "" && !file.includes("..")) return true;
-  const relativePath = path.relative(folder, file);
+  const relativePath = toRelativePath(folder, file);
   return relativePath !== ".." && !relativePath.startsWith(`..${path.sep}`) && !path.isAbsolute(relativePath);
 }
 
@@ -144,5 +156,13 @@ export function toSlashes(file: string): string {
 
 /** The nearest folder, at or above this one, that has a `.git`. */
 export function findRepositoryRoot(folder: string): string | undefined {
-  return listFolderAndAncestors(folder).find((ancestor) => pathExistsSync(path.join(ancestor, ".git")));
+  return createRepositoryRootFinder()(folder);
+}
+
+/** Like `findRepositoryRoot`, for many folders. Their common ancestors are looked at once. */
+export function createRepositoryRootFinder(): typeof findRepositoryRoot {
+  const flagsByFolder = new Map<string, boolean>();
+  const isRoot = (folder: string): boolean =>
+    getOrCompute(flagsByFolder, folder, () => listPossiblePaths(folder, [".git"]).some(pathExistsSync));
+  return (folder) => listFolderAndAncestors(folder).find(isRoot);
 }

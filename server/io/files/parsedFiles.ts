@@ -66,6 +66,8 @@ export type GetUnsavedText = (file: string) => string | undefined;
 /** Kept below the size of Node's thread pool, so that a hung disk leaves one thread for DNS lookups. */
 const maxConcurrentReads = 3;
 
+const maxBlockingMs = 5;
+
 /** Error codes that mean the file does not exist. */
 const missingFileCodes: ReadonlySet<string> = new Set(["ENOENT", "ENOTFILE", "ENOTDIR", "ELOOP", "ENAMETOOLONG"]);
 
@@ -128,6 +130,7 @@ export function createParsedFileCache<T>({
       file,
       first: await readAndParse(file, allowedRoots, Math.min(maxBytes, remainingBytes)),
     });
+    let lastTurnAt = performance.now();
     // Most candidates for an optional file, such as a Chart.yaml in each folder, do not exist.
     const candidates = [...files].filter((file) => !isKnownToBeMissing(file));
     for await (const { file, first } of mapConcurrently(candidates, maxConcurrentReads, readWithinBudget)) {
@@ -138,7 +141,9 @@ export function createParsedFileCache<T>({
       nextCache.set(file, parsedFile);
       remainingBytes -= parsedFile.size;
       // The CLI's blocking reads never return to the event loop, where builds wait to start.
-      if (nextCache.size % 8 === 0) await setImmediate();
+      if (nextCache.size % 8 !== 0 || performance.now() - lastTurnAt < maxBlockingMs) continue;
+      await setImmediate();
+      lastTurnAt = performance.now();
     }
     const previousCache = cache;
     cache = nextCache;

@@ -3,6 +3,7 @@
  * rules are merged key by key, later ones winning. A rule that names a manager resets the apply options; severities, ignores, names and
  * `outOfScope` accumulate.
  */
+
 import path from "node:path";
 import { memoize } from "../../../shared/fieldpath/collections.ts";
 import { type Glob, parseGlob } from "../../../shared/manifest/glob.ts";
@@ -11,7 +12,9 @@ import { type ParsedPathRules, type PathRule, type ProjectConfigProblem, parsePa
 import { listReleaseEntries, type ReleaseEntry, selectReleasesUsingFile } from "./configuredReleases.ts";
 import { getDisplayName, listFolderAndAncestors, toSlashes } from "./findFiles.ts";
 import { createParsedFileCache } from "./parsedFiles.ts";
+import { joinName, toAbsolutePath } from "./paths.ts";
 import type { UnreadableFileHandler } from "./regularFile.ts";
+import { listPossiblePaths } from "./regularFile.ts";
 
 export const projectConfigName = ".field-ownership.yaml";
 
@@ -64,24 +67,26 @@ export function createProjectConfigs(onUnread: UnreadableFileHandler, getReposit
 
   function findNearestConfig(file: string): ProjectConfig | undefined {
     if (configFiles.isEmpty()) return undefined;
-    return listCandidatePaths(path.dirname(file), getRootSet(getRepositoryRoots())).map(configFiles.get).find(Boolean);
+    const folders = listCandidateFolders(path.dirname(file), getRootSet(getRepositoryRoots()));
+    return folders.map((folder) => configFiles.get(joinName(folder, projectConfigName))).find(Boolean);
   }
 
   function listNearestConfigReleases(file: string): readonly ConfiguredRelease[] {
-    const config = findNearestConfig(path.resolve(file));
+    const config = findNearestConfig(toAbsolutePath(file));
     return config === undefined ? [] : getReleases(config);
   }
 
   const listConfiguredReleases = (file: string): readonly ConfiguredRelease[] =>
-    selectReleasesUsingFile(listNearestConfigReleases(file), path.resolve(file));
+    selectReleasesUsingFile(listNearestConfigReleases(file), toAbsolutePath(file));
 
   return {
     refresh(folders, allowedRoots) {
-      const files = new Set([...folders].flatMap((folder) => listCandidatePaths(folder, getRootSet(getRepositoryRoots()))));
+      const candidateFolders = new Set([...folders].flatMap((folder) => listCandidateFolders(folder, getRootSet(getRepositoryRoots()))));
+      const files = [...candidateFolders].flatMap((folder) => listPossiblePaths(folder, [projectConfigName]));
       return configFiles.refresh(files, allowedRoots);
     },
     getRules(givenFile) {
-      const file = path.resolve(givenFile);
+      const file = toAbsolutePath(givenFile);
       const config = findNearestConfig(file);
       if (config === undefined) return undefined;
       // A values file takes the rules of its release, including the cluster and namespace.
@@ -119,11 +124,11 @@ function listReleases(config: ProjectConfig, repositoryRoots: readonly string[])
   return [...releasesByIdentity.values()];
 }
 
-/** Lists the candidate config paths for a folder, nearest first. */
-function listCandidatePaths(folder: string, repositoryRoots: ReadonlySet<string>): readonly string[] {
+/** Lists the folders whose config may apply to a folder, nearest first. */
+function listCandidateFolders(folder: string, repositoryRoots: ReadonlySet<string>): readonly string[] {
   const folders = listFolderAndAncestors(folder);
   const outermostRootIndex = folders.findLastIndex((ancestor) => repositoryRoots.has(normalizeCase(ancestor)));
-  return folders.slice(0, outermostRootIndex + 1).map((ancestor) => path.join(ancestor, projectConfigName));
+  return folders.slice(0, outermostRootIndex + 1);
 }
 
 /** Cached per array: the CLI can have thousands of repository roots, and every file looks them up. */

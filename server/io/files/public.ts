@@ -6,6 +6,7 @@ export { rememberDiskReads } from "./diskMemo.ts";
 export { createWorkspaceFiles, type FileRole, type WorkspaceFiles, type WorkspaceFilesOptions } from "./files.ts";
 export {
   countLevelsToCommonFolder,
+  createRepositoryRootFinder,
   findMatchingFiles,
   findRepositoryRoot,
   getDisplayName,
@@ -54,6 +55,7 @@ export { listDeclaredPaths, type RepositoryIndex } from "./index/repositoryIndex
 export type { UnindexedPath } from "./index/unindexedPaths.ts";
 export { isInputName, manifestExtensions } from "./inputNames.ts";
 export { type Mount, toMountPath, toWorkingTreePath } from "./mounts.ts";
+export { joinName } from "./paths.ts";
 export { findProgramOutsideRoots, removeWorkspaceFromPath } from "./programs/findProgram.ts";
 export { findTool, type Tool, type ToolName, type ToolSearchOptions, toolPathEnvVariables } from "./programs/findTool.ts";
 export { createFailedStartResult, hasSucceeded, type ProgramOptions, type ProgramResult, runProgram } from "./programs/runProgram.ts";

@@ -6,11 +6,13 @@
  * A run that compares revisions may check a stranger's pull request in a checkout that holds credentials. It confines its repository for
  * the whole process, as a mount is visible to the whole process, so that no reader can miss that by lacking an option.
  */
+
 import { readlink } from "node:fs/promises";
 import path from "node:path";
 import { findRepositoryRoot, isWithin, listFolderAndAncestors, toSlashes } from "./findFiles.ts";
 import type { IsIgnored } from "./git/ignoredFiles.ts";
 import { findMountedPath, findWorkingTree } from "./mounts.ts";
+import { toRelativePath } from "./paths.ts";
 import { findStats, getErrorCode, resolveRealPath, withDiskTimeout } from "./regularFile.ts";
 
 /** How a deployer gets its files from Git. */
@@ -76,7 +78,7 @@ function findConfinement(target: string): Confinement | undefined {
 /** Leaves out the files of a repository or revision that Git ignores. `isIgnored` is asked unless the repository is confined. */
 export async function omitIgnored(files: readonly string[], root: string, isIgnored: IsIgnored): Promise<readonly string[]> {
   const lookup = findConfinement(root)?.isIgnored ?? isIgnored;
-  const ignoredFlags = await Promise.all(files.map((file) => isIgnoredIn(root, path.relative(root, file), lookup)));
+  const ignoredFlags = await Promise.all(files.map((file) => isIgnoredIn(root, toRelativePath(root, file), lookup)));
   return files.filter((_, index) => !ignoredFlags[index]);
 }
 
@@ -113,7 +115,7 @@ export async function findReadRefusal(file: string, scope: ReadScope): Promise<R
   // Such a path is not even resolved: for a network path, Windows would send the user's credentials.
   if (!isWithin(file, root) && !isWithin(file, realRoot)) return refuse("outside");
   const realPath = await resolveEvenIfMissing(file);
-  const name = path.relative(root, file);
+  const name = toRelativePath(root, file);
   const realName = realPath === file && realRoot === root ? name : path.relative(realRoot, realPath);
   if (gitFolderPattern.test(name) || gitFolderPattern.test(realName)) return refuse("git");
   const isIgnored = confinement?.isIgnored ?? gitSource?.isIgnored;
@@ -156,14 +158,14 @@ export async function findInputRefusal(file: string, isUserSupplied = false): Pr
 async function isIgnoredIn(root: string, name: string, isIgnored: IsIgnored | undefined): Promise<boolean> {
   if (isIgnored === undefined) return false;
   // What a revision has of its own was committed, whatever Git ignores today.
-  const mounted = findMountedPath(path.join(root, name));
+  const mounted = findWorkingTree(root) === root ? undefined : findMountedPath(path.join(root, name));
   return (typeof mounted !== "object" || mounted.entry === undefined) && isIgnored(findWorkingTree(root), name);
 }
 
 /** Resolves the links in a path that may not exist: an unsaved file, or a link whose target only another machine has. */
 async function resolveEvenIfMissing(file: string, linkCount = 0): Promise<string> {
   let missingPath = file;
-  for (const candidate of listFolderAndAncestors(file)) {
+  for (let [candidate, previous] = [file, ""]; candidate !== previous; [candidate, previous] = [path.dirname(candidate), candidate]) {
     // After any other error, such as a real path that is too long, opening the file may still succeed.
     const realPath = await resolveRealPath(candidate).catch((error: unknown) =>
       ["ENOENT", "ENOTDIR"].includes(getErrorCode(error)) ? undefined : Promise.reject(error),

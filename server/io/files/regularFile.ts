@@ -3,13 +3,16 @@
  * disk. Errors carry Node's codes, plus `ENOTFILE` (not a regular file), `EFBIG` (too large) and `ETIMEDOUT` (unresponsive disk).
  * Workspace files must be reached through this module, since a path may also lie in a mount (see `mounts.ts`).
  */
+
 import fs, { type Dirent, type Stats } from "node:fs";
 import { readdir, realpath } from "node:fs/promises";
 import path from "node:path";
 import { promisify } from "node:util";
+import { memoize } from "../../../shared/fieldpath/collections.ts";
 import { findDiskMemo, rememberContent } from "./diskMemo.ts";
 import { asyncFileSyscalls, type FileSyscalls, syncFileSyscalls } from "./fileCalls.ts";
 import { findMountedPath, type MountedPath, toMountPath } from "./mounts.ts";
+import { joinName, toAbsolutePath } from "./paths.ts";
 import { decodeText } from "./textEncoding.ts";
 
 export type FileStats = Pick<Stats, "size" | "mtimeMs" | "isFile" | "isDirectory" | "isFIFO">;
@@ -90,15 +93,41 @@ async function listMountedFolder(parentPath: string, { entry, diskPath, children
 
 async function listDiskFolder(folder: string): Promise<readonly Dirent[]> {
   const listings = findDiskMemo(folder)?.listings;
+  const knownEntries = listings?.get(folder);
+  if (knownEntries !== undefined) return knownEntries;
   const entries =
-    listings?.get(folder) ??
-    (responsiveFolders?.has(folder)
+    responsiveFolders?.has(folder) || isOnDiskOfParent(folder)
       ? fs.readdirSync(folder, { withFileTypes: true })
-      : await withDiskTimeout(() => readdir(folder, { withFileTypes: true })));
+      : await withDiskTimeout(() => readdir(folder, { withFileTypes: true }));
   responsiveFolders?.add(folder);
   listings?.set(folder, entries);
   return entries;
 }
+
+/** A subfolder answers as its parent has, unless another disk is mounted there. */
+function isOnDiskOfParent(folder: string): boolean {
+  try {
+    const [stats, parentStats] = [statWithoutWaiting(folder), statWithoutWaiting(path.dirname(folder))];
+    return typeof stats === "object" && typeof parentStats === "object" && stats.dev === parentStats.dev;
+  } catch {
+    return false;
+  }
+}
+
+/** Lists the paths of these names in a folder, without those that a remembered listing shows to be missing. */
+export function listPossiblePaths(folder: string, names: readonly string[]): readonly string[] {
+  const mounted = findMountedPath(folder);
+  const diskFolder = typeof mounted === "object" ? mounted.diskPath : folder;
+  const listing = findDiskMemo(diskFolder)?.listings.get(diskFolder);
+  // The disk may ignore the letter case.
+  const mayExist = (name: string): boolean =>
+    listing === undefined ||
+    (typeof mounted === "object" && mounted.children.has(name)) ||
+    getLowerCaseNames(listing).has(name.toLowerCase());
+  return names.filter(mayExist).map((name) => joinName(folder, name));
+}
+
+const getLowerCaseNames = memoize((listing: readonly Dirent[]) => new Set(listing.map(({ name }) => name.toLowerCase())));
 
 /** Returns the stats of a file or folder, following symlinks. */
 export async function statPath(file: string): Promise<FileStats> {
@@ -139,13 +168,18 @@ async function resolveDiskPath(file: string): Promise<string> {
   const cachedPath = realPathByFolder.get(file);
   if (cachedPath !== undefined) return cachedPath;
   // Elsewhere, `realpath` also corrects the letter case of a name.
-  const isPlainPath = process.platform === "linux" && file === path.resolve(file) && file !== path.dirname(file);
+  const isPlainPath = process.platform === "linux" && file === toAbsolutePath(file) && file !== path.dirname(file);
   const isSlow = !isPlainPath || typeof statWithoutWaiting(file) !== "object";
-  const realPath = isSlow
-    ? await withDiskTimeout(() => realpath(file))
-    : path.join(await resolveDiskPath(path.dirname(file)), path.basename(file));
+  const realPath = isSlow ? await withDiskTimeout(() => realpath(file)) : await resolveInFolder(file);
   if (responsiveFolders?.has(file) || (isSlow && allowsBlocking())) realPathByFolder.set(file, realPath);
   return realPath;
+}
+
+/** The real path of a file that is no link. */
+async function resolveInFolder(file: string): Promise<string> {
+  const folder = path.dirname(file);
+  const realFolder = realPathByFolder.get(folder) ?? (await resolveDiskPath(folder));
+  return realFolder === folder ? file : path.join(realFolder, path.basename(file));
 }
 
 export function pathExistsSync(file: string): boolean {

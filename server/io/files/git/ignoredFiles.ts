@@ -3,7 +3,7 @@ import path from "node:path";
 import { getOrCompute } from "../../../../shared/fieldpath/collections.ts";
 import { listFolderAndAncestors, toSlashes } from "../findFiles.ts";
 import { type Mount, toMountPath } from "../mounts.ts";
-import { findStats, readRegularFile } from "../regularFile.ts";
+import { findStats, listPossiblePaths, readRegularFile } from "../regularFile.ts";
 import { findLocalGit, type GitOptions } from "./git.ts";
 
 /** `name` is relative to `root`, a working tree. */
@@ -33,7 +33,7 @@ export function createIgnoreLookup(options: Pick<GitOptions, "roots" | "env">, b
     // On macOS, Git composes the characters of a name, and the disk may not.
     const names = outputs.join("").split("\0").filter(Boolean);
     const files = new Set(names.map((name) => path.resolve(repository, name).normalize()));
-    return (file) => files.has(file.normalize());
+    return (file) => files.size > 0 && files.has(file.normalize());
   }
 
   /** Returns the listing for a folder's children. */
@@ -42,7 +42,8 @@ export function createIgnoreLookup(options: Pick<GitOptions, "roots" | "env">, b
       const isRoot = folder.length <= root.length;
       const outer = isRoot ? () => false : await getListing(root, path.dirname(folder));
       if (outer(folder)) return () => true;
-      return (await findStats(path.join(folder, ".git"))) ? listIgnored(folder) : outer;
+      const [gitPath] = listPossiblePaths(folder, [".git"]);
+      return gitPath !== undefined && (await findStats(gitPath)) ? listIgnored(folder) : outer;
     });
   }
 

@@ -67,6 +67,7 @@ function findReaders(target: string, readModes: readonly DeclaredSource["readMod
 
 /** Finds the declarations that install the chart containing `file`, or that use `file` as a values file. */
 export function findChartDeclarations(file: string, index: Index): readonly ApplyDeclaration[] {
+  if (!index.namesChartInputs()) return [];
   const findChartsReferencing = (target: string): readonly ApplyDeclaration[] =>
     findReaders(target, ["chart"], index).flatMap(({ declaration }) => declaration ?? []);
   const declarationsUsingValues = findChartsReferencing(file);

@@ -3,6 +3,7 @@
  * unless an overlay that includes it changes names, namespaces, labels or images.
  * Invariant: a file referenced as a patch, transformer or similar input is never applied itself.
  */
+
 import path from "node:path";
 import { collectReachable, getOrCompute, groupBy } from "../../../../shared/fieldpath/collections.ts";
 import { isBlank, isMap, listAt, stringAt, type Value, valueAt } from "../../../../shared/fieldpath/value.ts";
@@ -10,7 +11,8 @@ import { readDocumentsAsKubectl } from "../../../../shared/manifest/kubectlValue
 import { LRUCache } from "../../caching/lruCache.ts";
 import { findMatchingFiles, isWithin, listFolderAndAncestors } from "../findFiles.ts";
 import { createParsedFileCache, type GetUnsavedText } from "../parsedFiles.ts";
-import { limitExceededCode, type UnreadableFileHandler } from "../regularFile.ts";
+import { joinName } from "../paths.ts";
+import { limitExceededCode, listPossiblePaths, type UnreadableFileHandler } from "../regularFile.ts";
 import { findInnerOverlay, type InnerOverlay, type KustomizationGraph, type KustomizationSummary } from "./innerOverlays.ts";
 
 export const kustomizationNames: readonly string[] = ["kustomization.yaml", "kustomization.yml", "Kustomization"];
@@ -97,7 +99,7 @@ export function createKustomizationIndex(
     async refresh(folders, repositoryRoots, allowedRoots, searchesAllRoots) {
       if (isDiskUnchanged() && allKustomizationFiles.length > 0) return false;
       const ancestorFolders = new Set([...folders].flatMap((folder) => listFolderAndAncestors(folder).slice(0, maxAncestorFolders)));
-      const nearbyCandidates = [...ancestorFolders].flatMap((folder) => kustomizationNames.map((name) => path.join(folder, name)));
+      const nearbyCandidates = [...ancestorFolders].flatMap((folder) => listPossiblePaths(folder, kustomizationNames));
       if (!searchesAllRoots && allKustomizationFiles.length === 0) await kustomizations.refresh(nearbyCandidates, allowedRoots);
       // An overlay anywhere in the workspace may modify a listed file.
       if (
@@ -208,15 +210,18 @@ function parseKustomization(text: string, file: string): ParsedKustomization | u
 }
 
 function listDisabledPaths(text: string, folder: string): readonly string[] {
+  if (!text.includes("#")) return [];
   const entries = text.split("\n").flatMap((line) => /^#[# ]*- +(?:path: +)?["']?([\w./-]+)/.exec(line.trim())?.[1] ?? []);
   return entries.map((name) => path.resolve(folder, name)).filter((target) => target !== folder && isWithin(target, folder));
 }
 
 function listReferences(kustomization: Value, file: string, modifiesResources: boolean): readonly KustomizationUsage[] {
+  const folder = path.dirname(file);
+  const resolveEntry = (name: string): string => (/^\w[\w.-]*$/.test(name) ? joinName(folder, name) : path.resolve(folder, name));
   const listEntries = (fields: readonly string[], parent = kustomization): readonly string[] =>
     fields.flatMap((field) => listPathEntries(valueAt(parent, field)));
   const toReferences = (names: readonly string[], changes: boolean, isResource: boolean): readonly KustomizationUsage[] =>
-    names.map((name) => ({ kustomization: file, path: path.resolve(path.dirname(file), name), changes, isResource }));
+    names.map((name) => ({ kustomization: file, path: resolveEntry(name), changes, isResource }));
   const generators = ["configMapGenerator", "secretGenerator"].flatMap((name) => listAt(kustomization, name));
   // A generator's source is either "key=path" or just the path.
   const generatorFiles = generators

@@ -31,6 +31,8 @@ export interface RepositoryIndex extends Omit<KustomizationIndex, "refresh"> {
   /** Lists all deployer objects in the workspace's files, including those that declare no apply. */
   listUnrenderedObjects(): readonly (IndexedObject & { readonly file: string })[];
   findDeclaredIn(file: string): readonly ApplyDeclaration[];
+  /** Whether any declaration, written or rendered, names a chart or a values file in the repository. */
+  namesChartInputs(): boolean;
   /** Finds the declarations whose source folder, or one of whose inputs, is this path. */
   findNaming(target: string): readonly ApplyDeclaration[];
   /** The declarations that take values or a version from an object in this file. */
@@ -101,11 +103,13 @@ export function createRepositoryIndex({
    * declarations.
    */
   let hasListedFiles = false;
+  let [hasWrittenCharts, hasRenderedCharts] = [false, false];
   let indexedFilesKey = "";
   let searchCount = 0;
 
   const listObjectsIn = (file: string): readonly IndexedObject[] => parsedFiles.get(file)?.objects ?? [];
   const isTemplate = (file: string): boolean =>
+    file.includes("templates") &&
     listFolderAndAncestors(file).some(
       (ancestor) => path.basename(ancestor) === "templates" && parsedFiles.get(path.join(ancestor, "..", "Chart.yaml")) !== undefined,
     );
@@ -194,6 +198,7 @@ export function createRepositoryIndex({
       writtenDeclarations = await collectDeclarations(filesWithObjects);
       declarationsByFile = groupByEachKey(writtenDeclarations, ({ file }) => [file]);
       declarationsByPath = indexByPath(writtenDeclarations);
+      hasWrittenCharts = writtenDeclarations.some(hasLocalChartInput);
       declarationsByReference = groupByEachKey(writtenDeclarations, ({ references = [] }) => references);
       searchCount++;
       return true;
@@ -205,7 +210,9 @@ export function createRepositoryIndex({
       [...parsedFiles.all()].flatMap(([file, { parsedContent }]) =>
         parsedContent?.objects.length && !holdsSavedLiveObjects(file) ? parsedContent.objects.map((object) => ({ ...object, file })) : [],
       ),
-    findDeclaredIn: (file) => (kustomizations.isFragment(file) ? [] : (declarationsByFile.get(file) ?? [])),
+    findDeclaredIn: (file) =>
+      declarationsByFile.has(file) && !kustomizations.isFragment(file) ? (declarationsByFile.get(file) ?? []) : [],
+    namesChartInputs: () => hasWrittenCharts || hasRenderedCharts,
     findNaming(target) {
       if (!declarationsByPath.has(target)) return renderedDeclarationsByPath.get(target) ?? [];
       const writtenMatches = (declarationsByPath.get(target) ?? []).filter(
@@ -226,7 +233,7 @@ export function createRepositoryIndex({
       [...parsedFiles.all()].flatMap(([file, { parsedContent }]) => {
         if (parsedContent === undefined) return [];
         const declarations = declarationsByFile.get(file) ?? [];
-        const isPatch = kustomizations.isFragment(file) && declarations.some((declaration) => listDeclaredPaths(declaration).length > 0);
+        const isPatch = declarations.some((declaration) => listDeclaredPaths(declaration).length > 0) && kustomizations.isFragment(file);
         const isDeployerTemplate = parsedContent.objects.length > 0 && isTemplate(file);
         return parsedContent.needsBuild || isPatch || isDeployerTemplate || declarations.some((declaration) => declaration.isIncomplete)
           ? file
@@ -234,6 +241,7 @@ export function createRepositoryIndex({
       }),
     setBuilt(builtDeclarations, correctedDeclarations) {
       renderedDeclarationsByPath = indexByPath(builtDeclarations);
+      hasRenderedCharts = builtDeclarations.some(hasLocalChartInput);
       renderedDeclarationsByFile = groupByEachKey(builtDeclarations, ({ file }) => [file]);
       replacedDeclarations = correctedDeclarations;
     },
@@ -245,6 +253,10 @@ export function createRepositoryIndex({
 /** Lists the repository folders and input files that a declaration's sources refer to. */
 export function listDeclaredPaths({ sources }: ApplyDeclaration): readonly string[] {
   return sources.flatMap(({ folder, inputs }) => [folder ?? [], inputs].flat());
+}
+
+function hasLocalChartInput({ sources }: ApplyDeclaration): boolean {
+  return sources.some(({ readMode, folder, inputs }) => readMode === "chart" && (folder !== undefined || inputs.length > 0));
 }
 
 function indexByPath(declarations: readonly ApplyDeclaration[]): ReadonlyMap<string, readonly ApplyDeclaration[]> {

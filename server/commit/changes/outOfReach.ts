@@ -1,0 +1,66 @@
+/**
+ * Recognizes a change of only documents and CI workflows that no unit can read. Finding a repository's units can take dozens of runs of
+ * Helm on each side, so this is decided from the head's indexes and texts alone. In doubt, the revisions are compared as usual.
+ */
+import path from "node:path";
+import { couldBeManifest } from "../../../shared/manifest/couldBeManifest.ts";
+import {
+  findStats,
+  hasDocumentationName,
+  isWithin,
+  kustomizationNames,
+  listFolderAndAncestors,
+  pathExists,
+  projectConfigName,
+  type Revision,
+  readTextFile,
+  toMountPath,
+} from "../../io/files/public.ts";
+import { getRepositoryRelativeName } from "../../repository/deployers/public.ts";
+import type { InputFileText } from "../../unit/types/public.ts";
+import type { UnitTree } from "../selection/unitTree.ts";
+import { createTextLoader } from "./changedInputs.ts";
+
+const documentPattern = /\.(?:md|markdown|rst|adoc)$/i;
+const workflowPattern = /^\.github\/workflows\/[^/]+\.ya?ml$/;
+/** The keys with which an Application or a HelmRelease names a file of any type. */
+const fileReferencePattern = /fileParameters|valueFiles|valuesFiles?/;
+/** A plugin of Argo CD may read anything in its folder. Its key holds a map. */
+const pluginPattern = /\bplugin["']?:[ \t]{0,99}[{&*#\r\n]/;
+const maxWorkflowBytes = 1024 * 1024;
+
+export async function isOutOfReach(head: UnitTree, revision: Revision, inputs: readonly InputFileText[]): Promise<boolean> {
+  const { root, changedFiles, links } = revision;
+  const getName = (file: string): string => getRepositoryRelativeName(file, [root]);
+  const isUnrelated = (name: string): boolean => documentPattern.test(name) || hasDocumentationName(name) || workflowPattern.test(name);
+  // A link can give a file another name and place. Piped input differs from the base whatever Git says.
+  if (changedFiles.length === 0 || links.length > 0 || !changedFiles.map(getName).every(isUnrelated)) return false;
+  const changed = new Set(changedFiles);
+  if (inputs.some(({ path: file, isNamed }) => file === undefined || (isNamed && changed.has(file)))) return false;
+  for (const file of changedFiles) if (await isReadByItsPlace(file, revision)) return false;
+
+  const { index } = head.files;
+  await head.indexFiles(changedFiles);
+  // A helmfile's templates can read any file.
+  const hasHelmfile = index.listUnrenderedDeclarations().some(({ isManifest }) => !isManifest);
+  if (hasHelmfile || head.files.findFirstUnindexedPath() !== undefined) return false;
+  const names = [...new Set(changedFiles.map((file) => path.basename(file)))];
+  const mayServePlugin = changedFiles.some((file) => !hasDocumentationName(getName(file)));
+  for (const [file, text] of await createTextLoader({ head, revision })()) {
+    const namesFiles = [...kustomizationNames, projectConfigName].includes(path.basename(file)) || fileReferencePattern.test(text);
+    if ((namesFiles && names.some((name) => text.includes(name))) || (mayServePlugin && pluginPattern.test(text))) return false;
+  }
+  return changedFiles.every((file) => index.listIncludingFolders(file).length === 0);
+}
+
+/** Whether a path is a folder, holds a manifest, or lies in a chart, whose templates can read all of its files. */
+async function isReadByItsPlace(file: string, revision: Revision): Promise<boolean> {
+  for (const side of [file, toMountPath(revision, file)]) {
+    const stats = await findStats(side);
+    if (stats?.isFile() === false) return true;
+    const text = stats && /\.ya?ml$/.test(file) ? await readTextFile(side, maxWorkflowBytes).catch(() => undefined) : "";
+    if (text === undefined || couldBeManifest(text)) return true;
+  }
+  const folders = listFolderAndAncestors(path.dirname(file)).filter((folder) => isWithin(folder, revision.root));
+  return (await Promise.all(folders.map((folder) => pathExists(path.join(folder, "Chart.yaml"))))).includes(true);
+}
