@@ -4,6 +4,8 @@ import { findGlobLimitError, getGlobBaseFolder, parseGlob } from "../../../share
 test.each<[string, readonly string[], readonly string[]]>([
   ["/w/live/*.yaml", ["/w/live/a.yaml"], ["/w/live/b/a.yaml", "/w/live/a.yml", "/w/live/ayaml"]],
   ["/w/**/*.live.yaml", ["/w/a.live.yaml", "/w/b/c/a.live.yaml"], ["/w/a.yaml", "/x/a.live.yaml"]],
+  ["/w/**/*.{yaml,yml}", ["/w/.yaml", "/w/b/c.yml"], ["/w.yaml", "/wa/b.yaml", "/w/a.yaml/b"]],
+  ["**/*.yaml", ["a.yaml", "/b/a.yaml"], ["a.yml"]],
   ["/w/live/**", ["/w/live/a", "/w/live/b/c"], ["/w/alive/a"]],
   ["/w/{live,saved}/?.{yaml,json}", ["/w/live/a.yaml", "/w/saved/b.json"], ["/w/other/a.yaml", "/w/live/ab.yaml"]],
   ["/w/{a,{b,c}}.yaml", ["/w/a.yaml", "/w/b.yaml", "/w/c.yaml"], ["/w/d.yaml"]],

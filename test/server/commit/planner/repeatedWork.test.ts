@@ -4,12 +4,13 @@ import path from "node:path";
 import { afterEach, expect, test, vi } from "vitest";
 import * as checks from "../../../../server/checks/rules/check.ts";
 import type { JsonReport } from "../../../../server/cli/jsonReport.ts";
+import * as unitTree from "../../../../server/commit/selection/unitTree.ts";
 import type { Cluster } from "../../../../server/io/cluster/ports.ts";
 import { maxBatchDocuments } from "../../../../server/unit/openFiles/documentCache.ts";
 import * as globs from "../../../../shared/manifest/glob.ts";
 import * as kubectlValues from "../../../../shared/manifest/kubectlValues.ts";
 import * as parsing from "../../../../shared/manifest/parseDocument.ts";
-import { configMap, openCatalog } from "../../../support/catalog.ts";
+import { configMap, deployerObject, openCatalog } from "../../../support/catalog.ts";
 import { cli } from "../../../support/cli.ts";
 import { createFakeCluster } from "../../../support/cluster.ts";
 import { folderWith } from "../../../support/folder.ts";
@@ -94,6 +95,31 @@ test("a run with more files than stay parsed analyzes each at its first parse", 
   expect(parseDocument.mock.calls.filter(([text]) => text.includes("name: item7,"))).toHaveLength(1);
 });
 
+test("such a run relates its objects without a second parse, and still locates a broken reference", { timeout: 60_000 }, async () => {
+  const printPod = (name: string, key = "mode"): string => `apiVersion: v1
+kind: Pod
+metadata: {name: ${name}, namespace: shop}
+spec:
+  containers:
+    - name: main
+      image: main:1
+      env:
+        - name: MODE
+          valueFrom:
+            configMapKeyRef: {name: settings, key: ${key}}
+`;
+  const settings = "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: settings, namespace: shop}\ndata: {mode: fast}\n";
+  const pods = { ...createFiles(maxBatchDocuments, printPod), "app/added.yaml": printPod("added", "speed") };
+  const { root } = folderWith({ ...overlayFiles, ...pods, "app/settings.yaml": settings });
+  const parseDocument = vi.spyOn(parsing, "parseDocument");
+  await cli("check -f app --live live", { cwd: root });
+  expect(parseDocument.mock.calls.filter(([text]) => text.includes("name: item7,"))).toHaveLength(1);
+  const { findings }: JsonReport = JSON.parse(
+    (await cli("check -f app -o json", { cwd: root, client: createFakeCluster().cluster })).stdout,
+  );
+  expect(findings).toMatchObject([{ code: "broken-reference", file: path.join("app", "added.yaml"), range: { start: { line: 11 } } }]);
+});
+
 test("base and head share the parse of a kustomization that the change does not reach", async () => {
   const kustomization = "resources: [unreached-settings.yaml]\n";
   const { root, write } = repositoryWith({
@@ -111,7 +137,7 @@ test("base and head share the parse of a kustomization that the change does not 
 test("base and head share the runs of Helm that discover the units of an unchanged chart", async () => {
   const { PATH, countRuns } = createCountedProgram("helm", printApplicationScript);
   const { root, write } = repositoryWith({ ...chartOfApplications, "web/settings.yaml": configMap("settings") });
-  write("README.md", "# Platform\n");
+  write("Makefile", "all:\n");
   const variables = { PATH: [PATH, process.env.PATH].join(path.delimiter) };
   const { stderr } = await cli("check -R -f web --changed-since HEAD", { cwd: root, client: createFakeCluster().cluster, variables });
   expect(stderr).toContain("affect 0 apply units");
@@ -123,4 +149,21 @@ test("the globs of saved objects are not parsed again for each file", async () =
   const parseGlob = vi.spyOn(globs, "parseGlob");
   expect((await cli("check -f app --live live", { cwd: root })).stdout).toContain("50 objects");
   expect(parseGlob.mock.calls.length).toBeLessThan(25);
+});
+
+test("the units below a root that applies itself are built only if the change reaches them", async () => {
+  const source = (folder: string): string => `source: {repoURL: "https://git.example.org/ops/platform.git", path: ${folder}}`;
+  const printApplication = (name: string): string => deployerObject("Application", name, source(name), "destination: {namespace: shop}");
+  const { root, write } = repositoryWith({
+    "apps/Chart.yaml": chartOfApplications["apps/Chart.yaml"],
+    "apps/templates/web.yaml": ["apps", "web", "api"].map(printApplication).join(""),
+    "web/settings.yaml": configMap("web"),
+    "api/settings.yaml": configMap("api"),
+  });
+  write("web/settings.yaml", configMap("web", "{mode: fast}"));
+  const variables = { PATH: [createCountedProgram("helm", printApplicationScript).PATH, process.env.PATH].join(path.delimiter) };
+  const buildUnit = vi.spyOn(unitTree, "buildUnit");
+  const { stderr } = await cli("check -R -f . --changed-since HEAD", { cwd: root, client: createFakeCluster().cluster, variables });
+  expect(stderr).toContain("affect 1 apply unit");
+  expect(new Set(buildUnit.mock.calls.map(([, { unit }]) => unit.name))).toEqual(new Set(["apps", "web"]));
 });

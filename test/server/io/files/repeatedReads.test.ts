@@ -33,6 +33,26 @@ test("a plan reads a file once, unless it lies in the cache folder", () => {
   expect(runScript(script, root)).toBe("old old\nold new\nnew new\n");
 });
 
+test("a remembered listing rules out a name only if the folder has it in no letter case and on neither side", () => {
+  const { root } = folderWith({ "app/chart.yaml": "" });
+  const script = `
+    import path from "node:path";
+    import { rememberDiskReads } from ${toModule("diskMemo")};
+    import { addMount } from ${toModule("mounts")};
+    import { allowBlockingReads, listFolder, listPossiblePaths } from ${toModule("regularFile")};
+    const [root, folder] = [process.cwd(), path.resolve("../base/tree")];
+    const print = (side) =>
+      console.log(...listPossiblePaths(path.join(side, "app"), ["Chart.yaml", "deleted.yaml", "never.yaml"]).map((file) => path.basename(file)));
+    allowBlockingReads();
+    rememberDiskReads(path.resolve("cache"));
+    addMount({ folder, root, realRoot: root, entries: new Map([["app/deleted.yaml", { kind: "file", content: Buffer.from("") }]]) });
+    print(root);
+    await listFolder(path.join(root, "app"));
+    print(root);
+    print(folder);`;
+  expect(runScript(script, root)).toBe("Chart.yaml deleted.yaml never.yaml\nChart.yaml\nChart.yaml deleted.yaml\n");
+});
+
 test("base and head parse a common file once, and a changed one each", () => {
   const { root } = folderWith({ "same.yaml": "same", "edited.yaml": "new" });
   const script = `
