@@ -53,6 +53,14 @@ export function splitIntoBlocks(lines: readonly string[]): readonly DiffBlock[] 
   return blocks;
 }
 
+/** Gives the blocks keys that equal those of another diff only if all its blocks do. */
+export function keepTogether(blocks: readonly DiffBlock[]): readonly DiffBlock[] {
+  const wholeKey = createHash("sha256")
+    .update(blocks.map(({ key }) => key).join())
+    .digest("base64");
+  return blocks.map((block) => ({ ...block, key: `${wholeKey} ${block.key}` }));
+}
+
 /** For each line, the index of the nearest earlier line that is indented less. */
 function findParentLines(lines: readonly string[]): readonly (number | undefined)[] {
   const openLines: { readonly index: number; readonly indent: number }[] = [];

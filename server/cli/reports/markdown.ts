@@ -96,8 +96,15 @@ export function printMarkdown(run: PlanRun, diffs: readonly ObjectDiff[], option
   const caveat = [run.caveat, describeWrongCluster(run.plans), otherClusters && `Not checked: ${otherClusters}`].flatMap((text) =>
     text === undefined ? [] : `> ${toCodeSpan(text)}`,
   );
-  const verdicts = groupUnitsByVerdict(run.plans).map(({ label, names }) => `**${label}:** ${listFirst(names)}`);
+  // Below a deletion, "No sync starts" of a unit that has no part in it would read as if the deletion did not happen.
+  const verdicts = groupUnitsByVerdict(hasActions ? run.plans.filter((plan) => !isIdle(plan)) : run.plans).map(
+    ({ label, names }) => `**${label}:** ${listFirst(names)}`,
+  );
   return `${[headline, ...caveat, ...describeUnfetched(withoutOldGaps(run.plans)), ...verdicts, ...sections, ...describeOldGaps(run), ...(isEmpty ? [emptyPlanMarker] : [])].join("\n\n")}\n`;
+}
+
+function isIdle(plan: Plan): boolean {
+  return plan.decision?.verdict === "no-sync" && summarize([plan]).outcome === "unchanged" && describeOpenChanges([plan]) === "";
 }
 
 /** Names the one flag that renders all that was not fetched, outside of the fold. */

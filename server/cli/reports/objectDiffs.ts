@@ -10,7 +10,7 @@ import type { BeforeAfterStates, InputChange, Plan, PlanAction, PlannedObject } 
 import type { PlanRequest } from "../planInputs.ts";
 import { sanitizeLine } from "../printable.ts";
 import { type DiffSide, listDiffLines, printUnifiedDiff } from "../unifiedDiff.ts";
-import { type DiffBlock, splitIntoBlocks } from "./diffBlocks.ts";
+import { type DiffBlock, keepTogether, splitIntoBlocks } from "./diffBlocks.ts";
 import { listImageChanges, listImageValueChanges } from "./imageChanges.ts";
 import { mergeRehashedObjects } from "./rehashedObjects.ts";
 
@@ -56,13 +56,16 @@ export function createDiffPlanRequest(format: DiffFormat, onDiff: (diff: ObjectD
 function printInputDiff({ unit, environment }: Plan, change: InputChange, format: DiffFormat): ObjectDiff {
   const title = sanitizeLine(unit.source.kind === "unavailable" ? change.name : `${change.name} of ${unit.name}`);
   const toSide = (side: "before" | "after") => ({ name: `${title} (${side})`, text: change[side].replace(/.+/g, sanitizeLine) });
+  const { text, blocks } = compareTexts(toSide("before"), toSide("after"), format);
   return {
     action: "update",
     title,
     environment,
     images: listImageValueChanges(change),
     qualifier: ", not rendered",
-    ...compareTexts(toSide("before"), toSide("after"), format),
+    text,
+    // A piece of a template, such as a lone "end", means nothing apart from the file's other edits.
+    blocks: keepTogether(blocks),
   };
 }
 

@@ -80,7 +80,8 @@ export async function accountForFiles(sides: Sides, changes: UnitChanges, reques
     const [verdict] = verdicts.toSorted((a, b) => statusOrder.indexOf(a.status) - statusOrder.indexOf(b.status));
     if (removedUnit?.isShown) return verdict?.status === "notChecked" ? verdict : { status: "shown" };
     // What the other units of a declaring file show says nothing about the one that it loses.
-    if (removedUnit !== undefined && (verdict === undefined || removedUnit.isDeclaredHere)) return describeRemovedUnit(removedUnit.unit);
+    if (removedUnit !== undefined && (verdict === undefined || removedUnit.isDeclaredHere))
+      return describeRemovedUnit(removedUnit.unit, getRepositoryRelativeName(file, [revision.root]));
     const [gap] = gapsByFile.get(file) ?? [];
     return verdict ?? (gap && toGapVerdict(gap));
   }
@@ -189,7 +190,10 @@ function toGapVerdict({ cause, reason }: NotCheckedReason): Verdict {
   return { status: "notChecked", cause, reason, isCountedInPlan: true };
 }
 
-function describeRemovedUnit({ name, source }: ApplyUnit): Verdict {
+function describeRemovedUnit({ name, source }: ApplyUnit, fileName: string): Verdict {
+  // Such a unit stands for a values file that no release takes, and has no objects.
+  if (source.kind === "unavailable" && source.cause === "unknown-applier" && name === fileName)
+    return { status: "notChecked", cause: source.cause, reason: source.reason };
   const subject = source.kind === "files" ? "its objects" : `the objects of ${name}`;
   return { status: "notChecked", cause: "unknown-applier", reason: `whether ${subject} are deleted depends on what applied them` };
 }

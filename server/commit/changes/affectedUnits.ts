@@ -6,11 +6,12 @@ import path from "node:path";
 import { getOrCompute } from "../../../shared/fieldpath/collections.ts";
 import { stringAt, type Value } from "../../../shared/fieldpath/value.ts";
 import { formatKindNamespaceName, isWithin, projectConfigName, toMountPath, toWorkingTreePath } from "../../io/files/public.ts";
-import { createDeclaredUnit, getUnitEntryFile, listUnitAndAncestors } from "../../repository/catalog/public.ts";
+import { createDeclaredUnit, listUnitAndAncestors } from "../../repository/catalog/public.ts";
 import { type ApplyUnit, getSettingsObjectKeys, getToolProfile, isProjectKind } from "../../repository/deployers/public.ts";
 import { type BuiltUnit, buildUnit, getOrAddSelection, traverseUnits, type UnitTree } from "../selection/unitTree.ts";
+import { createAbandonmentTest } from "./abandonedUnits.ts";
 import { type BuildRecords, createBuildRecords } from "./buildRecords.ts";
-import { createFileClosure, createTextLoader, type FileClosure, hasChangedInput, listUnitPaths, type Sides } from "./changedInputs.ts";
+import { createFileClosure, createTextLoader, hasChangedInput, listUnitPaths, type Sides } from "./changedInputs.ts";
 import {
   haveOtherComments,
   haveOtherOutput,
@@ -21,6 +22,7 @@ import {
 } from "./compareBuilds.ts";
 import { findChangedDocumentation } from "./documentation.ts";
 import { findFormerRelease, matchMovedUnits } from "./movedUnits.ts";
+import { indexNamesakes } from "./namesakes.ts";
 import { findReach, isReferenceable, listDifferingObjects, printDeclaration } from "./reach.ts";
 import { type BaseGap, createUnreadableInputFinder } from "./unreadableInputs.ts";
 import { findUnusedValues } from "./unusedValues.ts";
@@ -31,6 +33,8 @@ export interface UnitChanges {
   readonly droppedIds: ReadonlySet<string>;
   /** Returns the unit of the base that a unit of the head continues; undefined if the change adds it. */
   findFormerUnit(unit: ApplyUnit): ApplyUnit | undefined;
+  /** Returns the unit of the base that declares the same deployer object in the same cluster as a unit of the head. */
+  findNamesake(unit: ApplyUnit): ApplyUnit | undefined;
   /** Returns the unit of the head that continues one of the base; undefined if the change removes it. */
   findSuccessor(former: ApplyUnit): ApplyUnit | undefined;
   /** Returns the unit of the head that applies this one's deployer object, if the change reaches that. */
@@ -88,13 +92,15 @@ export async function findAffectedUnits(sides: Sides): Promise<UnitChanges> {
   const unreadableInputsById = new Map<string, BaseGap>();
   const findFormerKubectlUnit = createKubectlUnitMatcher(sides);
   const movedUnitsById = matchMovedUnits(sides, findFormerKubectlUnit);
+  const namesakes = indexNamesakes(sides);
   const findFormerUnit = (unit: ApplyUnit): ApplyUnit | undefined =>
     pairsById.get(unit.id)?.former ??
     base.selections.get(unit.id)?.unit ??
     findFormerKubectlUnit(unit) ??
     movedUnitsById.get(unit.id) ??
     findFormerRelease(sides, unit) ??
-    findFormerOfLiveUnit(base, unit);
+    findFormerOfLiveUnit(base, unit) ??
+    namesakes.findMoved(unit);
   const records = await createBuildRecords(sides);
 
   /**
@@ -202,10 +208,11 @@ export async function findAffectedUnits(sides: Sides): Promise<UnitChanges> {
     former: findFormerUnit(unit),
     isAsBuilt: unit.parent === undefined,
   }));
+  const isAbandoned = createAbandonmentTest(sides, changed, findFormerUnit);
   // A build can change an object that no changed file holds. The units that refer to it are then visited in another round.
   do {
     // Parents go first, so that their children are compared as built.
-    const reachedRoots = roots.filter((root) => needsComparison(root) && !isAbandoned(sides, changed, root));
+    const reachedRoots = roots.filter((root) => needsComparison(root) && !isAbandoned(root.unit));
     await traverseUnits(
       reachedRoots.filter(({ isAsBuilt }) => isAsBuilt),
       indexLevel,
@@ -218,6 +225,7 @@ export async function findAffectedUnits(sides: Sides): Promise<UnitChanges> {
     affectedIds,
     droppedIds,
     findFormerUnit,
+    findNamesake: namesakes.findInSameCluster,
     findSuccessor: ({ id }) => successorsById.get(id),
     findParent: ({ id }) => head.selections.get(parentIdsById.get(id) ?? "")?.unit,
     isMoved: ({ id }) => movedUnitsById.has(id),
@@ -264,15 +272,6 @@ function createKubectlUnitMatcher({ head, base, revision }: Sides): (unit: Apply
 function findFormerOfLiveUnit({ selections }: UnitTree, { declaration, tool, name }: ApplyUnit): ApplyUnit | undefined {
   if (declaration?.isLive !== true) return undefined;
   return [...selections.values()].find(({ unit }) => unit.tool === tool && unit.name === name)?.unit;
-}
-
-/** A kustomization that has lost its deployer, or its last overlay, looks like a new one for kubectl, but nothing applies it. */
-function isAbandoned({ base, revision }: Sides, changed: FileClosure, { unit, former }: UnitPair): boolean {
-  if (former !== undefined || !getToolProfile(unit).isAssumed || unit.source.kind !== "kustomization" || unit.deployer !== undefined)
-    return false;
-  const entryFile = getUnitEntryFile(unit);
-  const formerUsers = base.catalog.findUnitsUsing(toMountPath(revision, entryFile));
-  return formerUsers.some(({ id, deployer }) => deployer !== undefined || (id !== unit.id && !changed.files.has(entryFile)));
 }
 
 /** Such a unit need not be new if the base lacks it: the change may only have removed what used its files. */

@@ -2,7 +2,7 @@
 
 import { getOrCompute, memoize } from "../../../shared/fieldpath/collections.ts";
 import { formatObjectKey } from "../../../shared/ownership/words.ts";
-import { projectConfigName } from "../../io/files/public.ts";
+import { projectConfigName, toMountPath } from "../../io/files/public.ts";
 import { type ApplyUnit, describeController, indexObjectKeys } from "../../repository/deployers/public.ts";
 import { createUnitFinding } from "../../unit/builds/public.ts";
 import {
@@ -22,6 +22,7 @@ import { getOrAddSelection } from "../selection/unitTree.ts";
 import { settleFinishedJobs } from "../simulation/finishedJobs.ts";
 import type { FindClusterView } from "../simulation/simulateBase.ts";
 import { withSimulatedCluster } from "../simulation/simulatedCluster.ts";
+import { settleUnappliedFailures } from "../simulation/unappliedFailures.ts";
 import { settleUnchangedUnknowns } from "../simulation/unchangedUnknowns.ts";
 import { accountForFiles } from "./accountForFiles.ts";
 import type { UnitChanges } from "./affectedUnits.ts";
@@ -46,6 +47,8 @@ export interface BaseComparison extends Pick<OwnershipService, "planFormerUnit" 
 export function createBaseComparison(sides: Sides, changes: UnitChanges, findClusterView: FindClusterView | undefined): BaseComparison {
   const { head, base, revision } = sides;
   const { affectedIds, findFormerUnit, records } = changes;
+  const changedFiles = new Set(revision.changedFiles);
+  const changedBaseFiles = new Set(revision.changedFiles.map((file) => toMountPath(revision, file)));
   const valueFindingsById = new Map<string, Promise<readonly UnitFinding[]>>();
   const renderFormer = (unit: ApplyUnit) => {
     const former = findFormerUnit(unit);
@@ -123,7 +126,8 @@ export function createBaseComparison(sides: Sides, changes: UnitChanges, findClu
     if (former === undefined) return undefined;
     const selection = getOrAddSelection(base, former);
     const planner = findClusterView === undefined ? base : withSimulatedCluster(base, selection, findClusterView(unit));
-    return toPlan(runUnit((await planSelectedUnit(planner, selection, {})).plan));
+    const { plan } = await planSelectedUnit(planner, selection, {});
+    return toPlan(runUnit(findClusterView === undefined ? plan : settleUnappliedFailures(plan, base, changedBaseFiles)));
   }
 
   return {
@@ -135,7 +139,9 @@ export function createBaseComparison(sides: Sides, changes: UnitChanges, findClu
     async refine(unit, prediction) {
       if (!affectedIds.has(unit.id) || prediction.placement?.runsHere === false) return prediction;
       const versions = findClusterView && prediction.objects.length > 0 ? await records.findVersions(unit) : undefined;
-      const settled = await settleUnknowns(unit, findClusterView === undefined ? prediction : settleFinishedJobs(prediction));
+      const certain =
+        findClusterView === undefined ? prediction : settleUnappliedFailures(settleFinishedJobs(prediction), head, changedFiles);
+      const settled = await settleUnknowns(unit, certain);
       const plan = versions === undefined ? settled : await checkApiVersions(settled, versions, head);
       if (plan.unit.source.kind !== "chart" || plan.objects.length === 0) return plan;
       return { ...plan, findings: [...plan.findings, ...(await getOrCompute(valueFindingsById, unit.id, () => checkValues(unit)))] };

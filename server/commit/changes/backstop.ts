@@ -127,7 +127,14 @@ function showDifferingObjects(plan: Plan, { differences }: ObjectVersions, conte
       ? { ...planned, differsFromBase: true }
       : planned;
   const objects = [...plan.objects.map((planned) => replacements.get(planned) ?? planned), ...missingObjects].map(markIfUnchecked);
-  return unapplied.length === 0 ? { ...plan, objects } : { ...plan, objects, unapplied };
+  const shown = unapplied.length === 0 ? { ...plan, objects } : { ...plan, objects, unapplied };
+  return objects.some(({ notChecked }) => notChecked === unpredictedEdit) ? withoutNoSyncVerdict(shown) : shown;
+}
+
+/** The deployer was predicted to see no difference, which an edit with an unknown effect puts in doubt. */
+function withoutNoSyncVerdict(plan: Plan): Plan {
+  const { decision, ...undecided } = plan;
+  return decision?.verdict === "no-sync" && decision.cause === "unchanged" ? undecided : plan;
 }
 
 /** Whether the object is a hook or has a generated name, so that it is not compared with a live one. */

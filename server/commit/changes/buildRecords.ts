@@ -2,12 +2,12 @@
 import path from "node:path";
 import { getOrCompute, groupByEachKey } from "../../../shared/fieldpath/collections.ts";
 import { couldBeManifest } from "../../../shared/manifest/couldBeManifest.ts";
-import { listFolderAndAncestors, toSlashes, toWorkingTreePath } from "../../io/files/public.ts";
-import type { RenderedUnit } from "../../repository/catalog/public.ts";
+import { listFolderAndAncestors, toWorkingTreePath } from "../../io/files/public.ts";
 import type { ApplyUnit } from "../../repository/deployers/public.ts";
 import { type BuiltUnit, buildUnit, getOrAddSelection, type UnitTree } from "../selection/unitTree.ts";
 import { indexLinks, type Sides } from "./changedInputs.ts";
 import { type ObjectVersions, pairObjects } from "./objectVersions.ts";
+import { isRenderedFrom } from "./renderedFiles.ts";
 
 interface ComparedBuilds {
   readonly after: BuiltUnit;
@@ -105,15 +105,4 @@ export function isManifest({ files, inputTexts }: UnitTree, file: string): boole
 /** Whether a file holds objects or patches that can be read without a build, whatever uses it. */
 export function hasWrittenObjects({ files, inputTexts }: UnitTree, file: string): boolean {
   return ["manifest", "overlayInput"].includes(files.getRole(file).kind) && couldBeManifest(inputTexts.get(file) ?? "");
-}
-
-const chartPartPattern = /^(?:(?:templates|crds|charts)\/|(?:Chart|values|requirements)\.(?:yaml|lock|schema\.json)$|\.\.\/)/;
-
-/** Helm loads every file of a chart's folder, also the values that only another release takes. */
-function isRenderedFrom({ release, rendering }: RenderedUnit, file: string): boolean {
-  if (release === undefined || !path.isAbsolute(release.chart) || release.values.includes(file)) return true;
-  const name = toSlashes(path.relative(release.chart, file));
-  if (chartPartPattern.test(name)) return true;
-  const isTemplate = (other: string): boolean => other.split(path.sep).includes("templates");
-  return !/^values\b/.test(name) && [...rendering.files].some(([other, text]) => isTemplate(other) && text.includes(".Files"));
 }

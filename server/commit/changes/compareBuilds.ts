@@ -6,6 +6,7 @@ import { randomInputName } from "../../../shared/ownership/renderFacts.ts";
 import { type Revision, toMountPath } from "../../io/files/public.ts";
 import type { RenderedUnit } from "../../repository/catalog/public.ts";
 import type { RenderedObject, Rendering } from "../../repository/render/public.ts";
+import { isRenderedFrom } from "./renderedFiles.ts";
 
 /** Whether the two renderings would give different plans. */
 export function haveOtherOutput(before: RenderedUnit, after: RenderedUnit, revision: Revision): boolean {
@@ -70,10 +71,11 @@ const directivePattern = /field-ownership-ignore:|field-manager:|apply-with:|app
  * Whether a comment changed in the unit's files, which no rendering shows. In a file that the unit shares with its siblings or only takes
  * values from, only comments that are addressed to this tool count.
  */
-export function haveOtherComments(before: RenderedUnit, { unit, rendering }: RenderedUnit, revision: Revision): boolean {
+export function haveOtherComments(before: RenderedUnit, after: RenderedUnit, revision: Revision): boolean {
+  const { unit, rendering } = after;
   return [...rendering.files].some(([file, text]) => {
     const formerText = before.rendering.files.get(toMountPath(revision, file));
-    if (formerText === undefined || formerText === text) return false;
+    if (formerText === undefined || formerText === text || !isRenderedFrom(after, file)) return false;
     const isShared = rendering.outside?.has(file) === true || (unit.declaration !== undefined && file === unit.declaredAt.file);
     const listComments = (content: string): string =>
       (content.match(/(?<!\S)#.*/g) ?? []).filter((comment) => !isShared || directivePattern.test(comment)).join("\n");

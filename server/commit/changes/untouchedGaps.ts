@@ -6,15 +6,12 @@ import { hasWrittenObjects } from "./buildRecords.ts";
 import type { Sides } from "./changedInputs.ts";
 
 export function markUntouchedGaps(plan: PredictedUnit, sides: Sides, former: AppliedUnit | undefined): PredictedUnit {
-  const { unit, gaps, objects } = plan;
+  const { unit, gaps } = plan;
   if (former?.outcome !== "built") return plan;
   const changedFiles = new Set(sides.revision.changedFiles);
-  const filesWithChanges = new Set(objects.flatMap(({ action, file }) => (action === "unchanged" ? [] : file)));
   const isConfined = gaps.some(isAboutMissingInput) && isConfinedToManifests(plan, sides, former);
   function isUntouched(gap: Gap): boolean {
     if (changedFiles.has(gap.file)) return false;
-    // Such a gap is about what one object does to another, which the base does not deploy.
-    if (gap.cause === "no-live-object") return !filesWithChanges.has(gap.file) && objects.some(({ file }) => file === gap.file);
     // A missing input also leaves the unit's deletions unknown, which is reported where the unit is declared.
     return isConfined && (isAboutMissingInput(gap) || (gap.cause === "unknown-input" && gap.file === unit.declaredAt.file));
   }

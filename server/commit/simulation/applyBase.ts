@@ -12,6 +12,7 @@ import { readDocumentsAsKubectl } from "../../../shared/manifest/kubectlValues.t
 import { readObjectKey } from "../../../shared/manifest/objectKey.ts";
 import { inferApplierForFirstApply } from "../../../shared/ownership/appliers/inferApplier.ts";
 import { predictStoredObject } from "../../../shared/ownership/comparison/storedObject.ts";
+import { isExternalSecret } from "../../../shared/ownership/externalSecrets.ts";
 import { maskSecret } from "../../../shared/ownership/secrets.ts";
 import type { Snapshot } from "../../../shared/ownership/snapshot.ts";
 import type { ObjectKey, StoredRelease } from "../../io/cluster/ports.ts";
@@ -121,14 +122,17 @@ function storeObject(snapshot: Snapshot, key: ObjectKey, tracking: TrackingMetad
     managedFields: encodeManagedFields(entries),
     resourceVersion: "1",
   });
-  return key.kind === "PersistentVolumeClaim" ? bindClaim(object) : object;
+  const status = assumeStatus(key, object);
+  return status === undefined ? object : withEntry(asMap(object), "status", status);
 }
 
-/** A claim in use is bound, and only then may it grow. */
-function bindClaim(claim: Value): Value {
-  const capacity = valueAt(claim, "spec", "resources", "requests") ?? null;
-  const status = new Map<string, Value>().set("phase", "Bound").set("capacity", capacity);
-  return isMap(claim) ? new Map(claim).set("status", status) : claim;
+/** Returns the status that a controller has long since written, for the kinds whose status decides a prediction. */
+function assumeStatus(key: ObjectKey, object: Value): Value | undefined {
+  // After its first refresh, an ExternalSecret has no keys of others left to delete.
+  if (isExternalSecret(key)) return fromPlainJson({ refreshTime: "1970-01-01T00:00:00Z" });
+  if (key.kind !== "PersistentVolumeClaim") return undefined;
+  // A claim in use is bound, and only then may it grow.
+  return new Map<string, Value>().set("phase", "Bound").set("capacity", valueAt(object, "spec", "resources", "requests") ?? null);
 }
 
 /** Stores an object that no planned unit applies, and that is only read: a deployer object, or a CRD of a chart's `crds/`. */

@@ -3,13 +3,15 @@
  * base for it, and applies the unit as it was then.
  */
 
+import { collectReachable } from "../../../shared/fieldpath/collections.ts";
 import { findInputRefusal, type Revision, readTextFile, toMountPath, toWorkingTreePath } from "../../io/files/public.ts";
 import type { ApplyUnit } from "../../repository/deployers/public.ts";
 import type { UnitChanges } from "../changes/affectedUnits.ts";
 import { createFileClosure, createTextLoader, hasChangedInput, type Sides } from "../changes/changedInputs.ts";
-import { printDeclaration } from "../changes/reach.ts";
+import { getClusterIdentity, haveSameDeclaration } from "../changes/namesakes.ts";
 import { type BaseGap, createUnreadableInputFinder } from "../changes/unreadableInputs.ts";
 import type { UnitSelection } from "../selection/selectUnits.ts";
+import { findDisabledEntry } from "../selection/unappliedInputs.ts";
 import { buildUnit, getOrAddSelection, traverseUnits, type UnitTree } from "../selection/unitTree.ts";
 import { applyUnit } from "./applyBase.ts";
 import type { AppliedUnit } from "./simulatedCluster.ts";
@@ -21,6 +23,11 @@ const maxFileBytes = 32 * 1024 * 1024;
 /** Replaces each unit of `appliedById` that does not build, or else says why that was not possible. */
 export async function applyLastBuilds(sides: Sides, changes: UnitChanges, appliedById: Map<string, AppliedUnit>): Promise<void> {
   let failedUnits = [...appliedById.values()].filter(({ outcome }) => outcome === "fails");
+  /** The last build of a parent may show that the cluster never got the base's version of a child's deployer object. */
+  function isDeployed({ unit }: AppliedUnit): boolean {
+    const deployed = appliedById.get(unit.id);
+    return deployed !== undefined && haveSameDeclaration(deployed.unit, unit);
+  }
   let explanation: Omit<BaseGap, "code"> = { message: `nor in the ${maxCommits} commits before it` };
   for (let count = 0, revision = sides.revision; count < maxCommits && failedUnits.length > 0; count++) {
     const earlier = await revision.openParent();
@@ -32,8 +39,8 @@ export async function applyLastBuilds(sides: Sides, changes: UnitChanges, applie
     try {
       const applyEarlier = await openEarlierCommit(sides, changes, earlier, appliedById);
       const stillFailing: AppliedUnit[] = [];
-      for (const failed of failedUnits) if ((await applyEarlier(failed)) === "fails") stillFailing.push(failed);
-      [failedUnits, revision] = [stillFailing, earlier];
+      for (const failed of failedUnits) if (isDeployed(failed) && (await applyEarlier(failed)) === "fails") stillFailing.push(failed);
+      [failedUnits, revision] = [stillFailing.filter(isDeployed), earlier];
     } finally {
       earlier.close();
     }
@@ -67,13 +74,26 @@ async function openEarlierCommit(sides: Sides, changes: UnitChanges, revision: R
   async function applyChild(selection: UnitSelection, parent: ApplyUnit): Promise<readonly UnitSelection[]> {
     const { unit } = selection;
     const inBase = appliedById.get(unit.id);
-    const [was, is] = [unit, inBase?.unit].map((version) => version?.declaration && printDeclaration(version.declaration));
-    if (inBase?.outcome === "built" && was === is) return [];
+    if (inBase?.outcome === "built" && haveSameDeclaration(unit, inBase.unit)) return [];
     const isOutdated = await hasChangedInput(earlierSides, changedSince, unit, unit);
     const message = `the files of ${unit.name} changed after ${commit}, the last commit in which ${parent.name} built`;
     const { applied, children } = await apply(selection, isOutdated ? { code: "failed", message } : undefined);
     appliedById.set(unit.id, { ...applied, unit: { ...unit, parent } });
     return children.map((child) => getOrAddSelection(tree, child));
+  }
+
+  function isParent(parent: ApplyUnit, other: ApplyUnit): boolean {
+    const [successor, parentsSuccessor] = [changes.findSuccessor(other), changes.findSuccessor(parent)];
+    return successor !== undefined && parentsSuccessor !== undefined && changes.findParent(successor) === parentsSuccessor;
+  }
+
+  /** Whether this commit applied a unit's deployer object, as one of `builtUnits` or from a file that another unit read. */
+  function wasDeployed(unit: ApplyUnit, builtUnits: readonly ApplyUnit[]): boolean {
+    const isApplied = (candidate: ApplyUnit): boolean =>
+      findDisabledEntry(tree.files, candidate) === undefined && tree.catalog.findUnitsUsing(candidate.declaredAt.file).length > 0;
+    return [...builtUnits, ...tree.catalog.findDeployedUnitsNamed(unit.name).filter(isApplied)].some(
+      (other) => getClusterIdentity(other) === getClusterIdentity(unit),
+    );
   }
 
   return async ({ unit, controller }: AppliedUnit): Promise<AppliedUnit["outcome"]> => {
@@ -89,11 +109,11 @@ async function openEarlierCommit(sides: Sides, changes: UnitChanges, revision: R
       note: `${unit.name} does not build in the base, so it is compared with ${commit}, the last commit in which it did`,
     });
     // What was first declared while the unit failed has never been deployed.
-    for (const [id, other] of appliedById) {
-      const successor = changes.findSuccessor(other.unit);
-      const isChild = successor !== undefined && changes.findParent(successor) === changes.findSuccessor(unit);
-      if (isChild && tree.catalog.findDeployedUnitsNamed(other.unit.name).length === 0) appliedById.delete(id);
-    }
+    const listChildren = (parent: ApplyUnit): readonly ApplyUnit[] =>
+      [...appliedById.values()].flatMap((other) => (isParent(parent, other.unit) ? other.unit : []));
+    const newChildren = listChildren(unit).filter((child) => !wasDeployed(child, children));
+    const undeployedUnits = collectReachable(newChildren, (parent) => listChildren(parent).filter((child) => !wasDeployed(child, [])));
+    for (const { id } of undeployedUnits) appliedById.delete(id);
     await traverseUnits(
       children.map((child) => getOrAddSelection(tree, child)),
       (level) => tree.index(level.map((child) => child.unit)),

@@ -34,10 +34,12 @@ export async function simulateBase(sides: Sides, changes: UnitChanges): Promise<
   const { head, base, revision } = sides;
   const { affectedIds, findFormerUnit, findSuccessor, findParent, findUnreadableInput } = changes;
   const isAffected = ({ id }: ApplyUnit): boolean => affectedIds.has(id);
-  const listFormerUnits = (units: readonly ApplyUnit[]): readonly ApplyUnit[] => units.flatMap((unit) => findFormerUnit(unit) ?? []);
   const headUnits = [...head.selections.values()].map(({ unit }) => unit);
-  const skippedIds = new Set(listFormerUnits(headUnits.filter((unit) => !isAffected(unit))).map(({ id }) => id));
-  const roots = new Map(listFormerUnits(headUnits.filter(isAffected)).map((unit) => [unit.id, getOrAddSelection(base, unit)]));
+  const skippedIds = new Set(headUnits.flatMap((unit) => (isAffected(unit) ? [] : (findFormerUnit(unit)?.id ?? []))));
+  // A second declaration of a deployer object is a new unit, but finds what the first one has deployed.
+  const findPredecessor = (unit: ApplyUnit): ApplyUnit | undefined => findFormerUnit(unit) ?? changes.findNamesake(unit);
+  const formerUnits = headUnits.filter(isAffected).flatMap((unit) => findPredecessor(unit) ?? []);
+  const roots = new Map(formerUnits.map((unit) => [unit.id, getOrAddSelection(base, unit)]));
   const droppedIds = new Set(changes.droppedIds);
   const appliedById = new Map<string, AppliedUnit>();
   await traverseUnits(
@@ -54,7 +56,7 @@ export async function simulateBase(sides: Sides, changes: UnitChanges): Promise<
     },
   );
   await applyLastBuilds(sides, changes, appliedById);
-  const findOwn = (unit: ApplyUnit): AppliedUnit | undefined => appliedById.get((findFormerUnit(unit) ?? unit).id);
+  const findOwn = (unit: ApplyUnit): AppliedUnit | undefined => appliedById.get((findPredecessor(unit) ?? unit).id);
 
   /** A unit that the base seems to lack is not new if the base's version of its file or of its parent cannot be read. */
   async function findHiddenOrigin(unit: ApplyUnit, depth: number): Promise<BaseGap | undefined> {

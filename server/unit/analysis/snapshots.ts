@@ -4,10 +4,18 @@
  */
 
 import { withOwnMemoizedResults } from "../../../shared/fieldpath/collections.ts";
-import { stringAt, type Value } from "../../../shared/fieldpath/value.ts";
+import { equalValues } from "../../../shared/fieldpath/compare.ts";
+import { asMap, stringAt, type Value, valueAt, withEntry } from "../../../shared/fieldpath/value.ts";
 import type { ManifestObject } from "../../../shared/manifest/model.ts";
-import { type Applier, getUpToDateLiveObject, type LiveLookupResult, type Snapshot } from "../../../shared/ownership/snapshot.ts";
+import {
+  type Applier,
+  getUpToDateLiveObject,
+  isSimulated,
+  type LiveLookupResult,
+  type Snapshot,
+} from "../../../shared/ownership/snapshot.ts";
 import { formatAge } from "../../../shared/ownership/words.ts";
+import { dropUndeclaredFields } from "../../../shared/ownership/writes/predictWrite.ts";
 import { getClusterLookupNamespace } from "../../../shared/ownership/writes/sentObject.ts";
 import { hasSameElements, isSameJson } from "../../io/caching/graph.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";
@@ -258,17 +266,18 @@ export function buildSnapshot(
   const ownAnswer = "state" in storedLiveAnswer && storedLiveAnswer.state === "off" ? storedLiveAnswer : live.answer(target, summary.key);
   const answer = facts.isHook ? getHookAnswer(sources, file, summary.key) : ownAnswer;
   const renderFacts = file.renderFacts?.[getObjectId(summary.key)];
+  const kind = kinds.getKindInfo(target, manifestObject.apiVersion, manifestObject.kind);
   const effectiveAnswer: LiveLookupResult =
     facts.installsCrdFirst && answer.state === "noSuchKind"
       ? { state: "absent", source: answer.source }
-      : ignoreOwnersUnlessServerSide(answer, applier);
+      : fitSimulatedStatus(ignoreOwnersUnlessServerSide(answer, applier), kind);
   return withOwnMemoizedResults<Snapshot>({
     document,
     object:
       renderFacts?.unsetVariables !== undefined || hasDeployerVariables(sources, file, manifestObject)
         ? { ...manifestObject, substituted: true }
         : withLiteralTexts(manifestObject, effectiveAnswer, rendered === "as deployed" && renderFacts?.unknownInputs === undefined),
-    kind: kinds.getKindInfo(target, manifestObject.apiVersion, manifestObject.kind),
+    kind,
     live: effectiveAnswer,
     applier,
     earlier: () => history.getEarlierManifests(file, summary),
@@ -341,6 +350,17 @@ function resolveDeployerFields(
 function ignoreOwnersUnlessServerSide(answer: LiveLookupResult, applier: Applier): LiveLookupResult {
   const canIgnoreOwners = answer.state === "ownersUnknown" && applier.decided && applier.with !== "server-side";
   return canIgnoreOwners ? { ...answer, state: "live" } : answer;
+}
+
+/** A simulated controller writes the status of its newest version. The API server would drop what an older CRD does not declare. */
+function fitSimulatedStatus(answer: LiveLookupResult, { type }: Snapshot["kind"]): LiveLookupResult {
+  if (answer.state !== "live" || !isSimulated(answer)) return answer;
+  const { object } = answer.live;
+  const status = valueAt(object, "status");
+  if (status === undefined) return answer;
+  const declaredStatus = valueAt(dropUndeclaredFields(new Map([["status", status]]), type), "status");
+  if (equalValues(status, declaredStatus ?? null)) return answer;
+  return { ...answer, live: { ...answer.live, object: withEntry(asMap(object), "status", declaredStatus) } };
 }
 
 /** Whether a deployer replaces `${...}` variables in the object. An object can opt out of it. */

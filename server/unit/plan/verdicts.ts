@@ -28,7 +28,7 @@ const labelByVerdict = {
 /** Groups the names of the units that have a verdict by its label, the most urgent first. */
 export function groupUnitsByVerdict(plans: readonly Plan[]): readonly { readonly label: string; readonly names: readonly string[] }[] {
   return Object.entries(labelByVerdict).flatMap(([verdict, label]) => {
-    const names = plans.filter((plan) => refineVerdict(plan) === verdict).map(describeUnit);
+    const names = [...new Set(plans.filter((plan) => refineVerdict(plan) === verdict).map(describeUnit))];
     return names.length === 0 ? [] : { label, names };
   });
 }

@@ -219,7 +219,7 @@ describe("a changed file", () => {
 
     test("leaves one line for the gaps that it does not touch", async () => {
       const comment = await prepare(before, edit).getComment();
-      expect(comment).toContain("Untouched, and not checked in the base either: 3 (no-live-object, not-fetched, unknown-input)");
+      expect(comment).toContain("Untouched, and not checked in the base either: 2 (not-fetched, unknown-input)");
       expect(comment).not.toContain("--fetch");
     });
 

@@ -2,9 +2,9 @@
 
 import path from "node:path";
 import { equalValues } from "../../../../../shared/fieldpath/compare.ts";
-import { stringAt, type Value, valueAt } from "../../../../../shared/fieldpath/value.ts";
+import { isList, isMap, listAt, stringAt, type Value, valueAt } from "../../../../../shared/fieldpath/value.ts";
 import type { PrunePolicy } from "../../../../../shared/ownership/applyPolicy.ts";
-import type { Repository } from "../../../../io/files/public.ts";
+import { listFolder, type Repository } from "../../../../io/files/public.ts";
 import { dropZeroValues } from "../../locatedFields.ts";
 import type { UngeneratedObjects } from "../../unitGeneration.ts";
 import { findNoDeleteSyncPolicy } from "../cascade.ts";
@@ -58,21 +58,38 @@ export async function findNoLongerGeneratedApps(
   if (mayBeForOtherCluster && generatedNames.size > 0 && unmatchedApplications.length === ownedApplications.length)
     return { certainlyDropped: [], possible: unmatchedApplications };
   const possible: Value[] = [];
-  for (const application of unmatchedApplications) if (await hasUnindexedSourceFolder(application, repository)) possible.push(application);
+  if (hasDirectoryGenerator(valueAt(applicationSet, "spec", "generators")))
+    for (const application of unmatchedApplications)
+      if (await hasUnindexedSourceFolder(application, repository)) possible.push(application);
   return { certainlyDropped: unmatchedApplications.filter((application) => !possible.includes(application)), possible };
 }
 
+function hasDirectoryGenerator(generators: Value | undefined): boolean {
+  if (!isMap(generators) && !isList(generators)) return false;
+  return listAt(generators, "git", "directories").length > 0 || [...generators.values()].some(hasDirectoryGenerator);
+}
+
 /**
- * Whether an Application's source folder exists but has no indexed files. Our directory generator sees only YAML and JSON files, so it
+ * Whether an Application's source folder has files, but no indexed ones. Our directory generator sees only YAML and JSON files, so it
  * misses a folder of, say, Jsonnet.
  */
 async function hasUnindexedSourceFolder(application: Value, repository: Repository): Promise<boolean> {
   for (const sourcePath of listSources(application).flatMap((source) => stringAt(source, "path") ?? [])) {
     const [folder, prefix] = [await repository.resolvePath(sourcePath), path.posix.join("/", sourcePath, "/").slice(1)];
-    if (folder === undefined || !(await repository.exists(folder))) continue;
+    if (folder === undefined || !(await repository.exists(folder)) || (await isEmptyFolder(folder))) continue;
     if (!(await repository.listFiles()).some((file) => file.startsWith(prefix))) return true;
   }
   return false;
+}
+
+const maxEmptyDepth = 8;
+
+/** Deleting a folder's last file leaves the folder in the working tree, but not in Git. */
+async function isEmptyFolder(folder: string, depth = 0): Promise<boolean> {
+  const entries = depth > maxEmptyDepth ? undefined : await listFolder(folder).catch(() => undefined);
+  if (entries === undefined || entries.some((entry) => !entry.isDirectory())) return false;
+  for (const { name } of entries) if (!(await isEmptyFolder(path.join(folder, name), depth + 1))) return false;
+  return true;
 }
 
 /** Whether the repository has no other set of this name, and the live one deploys to the same place. */
