@@ -47,7 +47,8 @@ function* walkChangedFields(path: FieldPath, before: Value, after: Value, type: 
   yield { path, type, before, after, isLeaf: !isGranularMap && !isKeyedList };
   if (isGranularMap) {
     for (const [key, oldValue] of before) {
-      const [newValue, childType] = [after.get(key), getFieldType(type, key)];
+      const newValue = after.get(key);
+      const childType = newValue === oldValue ? undefined : getFieldType(type, key);
       if (newValue !== undefined && childType !== undefined) yield* walkChangedFields([...path, field(key)], oldValue, newValue, childType);
     }
   } else if (isKeyedList) {

@@ -141,6 +141,8 @@ function* walkInvalidFields(node: FieldUnderValidation, isCustomKind: boolean): 
     if (lacksField(value) && !(isMap(live) && lacksField(live))) yield createMissingFieldError(node, field, serverError);
   }
   for (const [key, child] of value) {
+    // Most fields are the live object's own values, and a walk that ends at once still costs a generator.
+    if (path.length > 0 && isMap(live) && live.get(key) === child) continue;
     const childType = getFieldType(type, key);
     if (childType === undefined || (path.length === 0 && key === "status")) continue;
     if (typeof child !== "object" && childType.type.bounds === undefined) continue;

@@ -38,7 +38,7 @@ export const nullValue: Rule = {
         advice: "Write these values as a string in helm.values, or apply the Application server-side",
       });
     // A deployer that rewrites the manifest before sending it omits empty fields.
-    if (kind.schemaSource === "deduced" || isNormalizedByDeployer(snapshot)) return;
+    if (kind.schemaSource === "deduced" || isNormalizedByDeployer(snapshot) || !hasEmptyValue(object.value)) return;
     for (const { path, written } of findEmptyFields(object.value, kind.type, [])) {
       const fieldName = formatShortFieldPath(path);
       const reportField = (verdict: FindingVerdict, detail: string, managers: readonly ManagedFieldsEntry[]): void => {
@@ -106,6 +106,13 @@ function listOtherOwnersOfSubfields({ live, applier, kind, object }: Snapshot, p
   const applierEntry = findAppliersManagedFieldsEntry({ live, applier, object });
   const { descendantOwners } = findFieldOwners(live.live, path, kind.type);
   return descendantOwners.map(({ entry }) => entry).filter((entry) => !isApplyEntryOf(applier.manager, entry) && entry !== applierEntry);
+}
+
+/** A quick test that spares most manifests the search with their schema. */
+function hasEmptyValue(value: Value): boolean {
+  if (!isCollection(value)) return value === null;
+  for (const child of value.values()) if (hasEmptyValue(child)) return true;
+  return !hasChildren(value);
 }
 
 /** Finds empty values. Only keyed lists are searched, because other managers cannot own parts of other lists. */
