@@ -13,6 +13,7 @@ import { findMostCommonString, formatCount, formatObjectKey } from "../../shared
 import { namespaceMissing, unknownKind } from "../checks/rules/public.ts";
 import type { SourceLocation } from "../repository/deployers/public.ts";
 import {
+  countObjects,
   describeDeferredChanges,
   describeOpenChanges,
   describeOutOfScope,
@@ -160,7 +161,7 @@ export function summarizeRun(run: PlanRun): string {
 function formatSummary(run: PlanRun, styles: TextStyles): string {
   const { files, errors, warnings, information } = countRunTotals(run);
   const { counts, isConclusive } = summarize(run.plans);
-  const objectCount = run.plans.reduce((sum, { objects }) => sum + objects.length, 0);
+  const objectCount = countObjects(run.plans);
   const hookCount = run.plans.flatMap(({ objects }) =>
     objects.filter(
       (object) => object.hook?.isCounted === false && !isDeferred(object) && (object.action !== "unchanged" || object.hook.runsAgain),

@@ -48,6 +48,10 @@ function chooseDiffExitCode(run: PlanRun, options: CheckOptions): number {
   const exitCode = chooseExitCode(run, options);
   if (exitCode !== exitCodes.clean) return exitCode === exitCodes.findings ? exitCodes.diffTrouble : exitCode;
   const { create, update, replace, delete: deleteCount, fail, notChecked } = countActions(run.plans);
-  if (create + update + replace + deleteCount + fail > 0) return exitCodes.findings;
+  // A new manifest that no deployer reads may be applied by hand, and its diff is printed.
+  const hasUnreadDiff = run.plans.some(({ objects }) =>
+    objects.some(({ notChecked, differsFromBase }) => differsFromBase && notChecked?.cause === "undeployed"),
+  );
+  if (hasUnreadDiff || create + update + replace + deleteCount + fail > 0) return exitCodes.findings;
   return notChecked > 0 ? exitCodes.diffTrouble : exitCodes.clean;
 }

@@ -22,8 +22,8 @@ import { getOrAddSelection } from "../selection/unitTree.ts";
 import { settleFinishedJobs } from "../simulation/finishedJobs.ts";
 import type { FindClusterView } from "../simulation/simulateBase.ts";
 import { withSimulatedCluster } from "../simulation/simulatedCluster.ts";
-import { settleUnappliedFailures } from "../simulation/unappliedFailures.ts";
 import { settleUnchangedUnknowns } from "../simulation/unchangedUnknowns.ts";
+import { settleUnappliedFailures, settleUnreadCreations } from "../simulation/unreadManifests.ts";
 import { accountForFiles } from "./accountForFiles.ts";
 import type { UnitChanges } from "./affectedUnits.ts";
 import { checkApiVersions } from "./apiVersions.ts";
@@ -151,7 +151,8 @@ export function createBaseComparison(sides: Sides, changes: UnitChanges, findClu
       const inputChanges = await listInputChanges(sides, records, ownPlan);
       const withInputs = inputChanges.length === 0 ? ownPlan : { ...ownPlan, inputChanges };
       const withCascades = await reportRemoteCascades(withInputs, sides, changes);
-      const plan = await holdAgainstRenderings(withCascades, hasStates, () => planBase(ownPlan));
+      const checked = await holdAgainstRenderings(withCascades, hasStates, () => planBase(ownPlan));
+      const plan = findClusterView === undefined ? checked : settleUnreadCreations(checked, head);
       const basePlan = findClusterView !== undefined && listFindings([plan]).some(mayBePreexisting) ? await planBase(ownPlan) : undefined;
       return basePlan === undefined ? plan : markPreexisting(plan, basePlan);
     },

@@ -12,7 +12,10 @@ import { printDeclaration } from "./reach.ts";
 export interface Namesakes {
   /** Returns the one in the unit's own cluster. Environments often use the same names, so the two must share a root and deploy the same. */
   findInSameCluster(unit: ApplyUnit): ApplyUnit | undefined;
-  /** Returns the one that the unit continues after its deployer object has moved to another file, if no deployer applies either file. */
+  /**
+   * Returns the one that the unit continues after its deployer object has moved to another file of its folder, if no deployer applies either
+   * file. Another folder may stand for another cluster.
+   */
   findMoved(unit: ApplyUnit): ApplyUnit | undefined;
 }
 
@@ -30,10 +33,7 @@ export function indexNamesakes({ head, base, revision }: Sides): Namesakes {
     findInSameCluster: (unit) => listAll(unit).find((former) => deploySame(unit, former) && sharesRoot(unit, former)),
     findMoved(unit) {
       const [former, other] = listAll(unit).filter(
-        (candidate) =>
-          !head.selections.has(candidate.id) &&
-          isOutermost(base, candidate) &&
-          (sharesRoot(unit, candidate) || haveSameDeclaration(unit, candidate)),
+        (candidate) => !head.selections.has(candidate.id) && isOutermost(base, candidate) && sharesRoot(unit, candidate),
       );
       return former !== undefined && other === undefined && isOutermost(head, unit) ? former : undefined;
     },

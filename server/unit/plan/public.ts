@@ -28,6 +28,7 @@ export {
   type ActionCounts,
   actionLabels,
   countActions,
+  countObjects,
   describeDeferredChanges,
   formatActionCounts,
   getStoredKey,

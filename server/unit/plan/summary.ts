@@ -65,6 +65,10 @@ export function countActions(plans: readonly Plan[]): ActionCounts {
   return { ...counts, delete: counts.delete - countRecreatedMoves(plans) };
 }
 
+export function countObjects(plans: readonly Plan[]): number {
+  return plans.reduce((sum, { objects }) => sum + objects.length, 0) - countRecreatedMoves(plans);
+}
+
 /** An object that one unit deletes and another creates again is counted once, as replaced. */
 function countRecreatedMoves(plans: readonly Plan[]): number {
   if (plans.length < 2) return 0;

@@ -76,6 +76,13 @@ describe("a deployer object that is declared anew", () => {
     expect(await plan(repository)).toContain("create ConfigMap settings");
   });
 
+  test("after a move to another cluster's folder is no all-clear", async () => {
+    const text = toYaml(fluxKustomization("shop", "./shop"));
+    const change = { "clusters/staging/shop.yaml": undefined, "clusters/prod/shop.yaml": text };
+    const { stdout } = await check(createHistory({ ...shop, "clusters/staging/shop.yaml": text }, change), "markdown");
+    expect(stdout).toMatch(/^### .*1 changed file not checked/);
+  });
+
   test("with another source is taken for another environment's, and creates its objects", async () => {
     const before = { ...shop, "argo/prod.yaml": toYaml(application("prod", "prod")), "prod/shop.yaml": toYaml(shopApplication) };
     const repository = createHistory(before, {
@@ -135,6 +142,48 @@ describe("a Flux Kustomization that nothing lists any more", () => {
       new Set(["create ConfigMap settings", "create Kustomization shop", "create PersistentVolumeClaim data"]),
     );
   });
+});
+
+describe("a new manifest that no deployer reads", () => {
+  const deployed = { ...shop, "argo/shop.yaml": toYaml(shopApplication) };
+  const text = printObjects(configMap("spare"));
+  const spare = { "parts/spare.yaml": text };
+
+  test("is listed by name, with its objects and its diff", async () => {
+    const repository = createHistory(deployed, spare);
+    const { code, stdout } = await check(repository, "markdown");
+    expect([code, stdout]).toEqual([0, expect.stringMatching(/^### .*1 changed file not checked/)]);
+    expect(stdout).toMatch(/parts\/spare\.yaml \(added; gains ConfigMap \S*spare\).*^\+kind: ConfigMap/ms);
+    expect(stdout).not.toMatch(/to create|No changes|empty plan/);
+    expect((await cli("diff -R -f . --base HEAD", { cwd: repository.root })).code).toBe(1);
+    expect(await (await openEditor(repository)).viewWith("spare.yaml")).not.toMatch(/to create|No changes/);
+  });
+
+  test.each<[string, Readonly<Record<string, string>>, Tree]>([
+    ["in a repository without a deployer", shop, spare],
+    ["beside a deployer object", deployed, { "argo/spare.yaml": text }],
+    ["if it has a manager", { ...deployed, ".field-ownership.yaml": "paths: [{path: parts/, manager: kubectl}]\n" }, spare],
+  ])("is created %s", async (_, before, change) => {
+    expect(await plan(createHistory(before, change))).toEqual(["create ConfigMap spare"]);
+  });
+
+  test.each(["parts", "parts/spare.yaml"])("is created if the user names %s", async (name) => {
+    const { stdout } = await cli(`check -f ${name} --base HEAD`, { cwd: createHistory(deployed, spare).root });
+    expect(stdout).toContain("1 to create");
+  });
+});
+
+test("the summary counts an object once that one unit deletes and another creates again", async () => {
+  const moved = printObjects(configMap("moved"));
+  const before = {
+    "cluster/a.yaml": toYaml(fluxKustomization("a", "./a")),
+    "cluster/b.yaml": toYaml(fluxKustomization("b", "./b", { dependsOn: [{ name: "a" }] })),
+    "a/a.yaml": printObjects(configMap("a")),
+    "a/moved.yaml": moved,
+    "b/b.yaml": printObjects(configMap("b")),
+  };
+  const { stdout } = await check(createHistory(before, { "a/moved.yaml": undefined, "b/moved.yaml": moved }), "text");
+  expect(stdout).toContain("3 objects in the affected apply units: 1 to replace, 2 unchanged");
 });
 
 describe("an invalid manifest that no deployer reads", () => {
