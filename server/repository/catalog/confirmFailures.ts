@@ -1,5 +1,6 @@
 /** Keeps a render failure certain only if it does not come from this checkout. */
 import path from "node:path";
+import { nameContainsPlaceholder } from "../../../shared/manifest/placeholders.ts";
 import { isWithin, listMissingSubmodules, mayBeMissingOnlyHere, readTextWithin, toSlashes } from "../../io/files/public.ts";
 import type { Rendering, RenderProblem } from "../render/model.ts";
 import { withoutCertainty } from "../render/refusals.ts";
@@ -10,6 +11,8 @@ interface FailureContext {
   /** Set if the deployer may get other files than those that were rendered. */
   readonly isSourceUncertain?: true;
 }
+
+const hasPlaceholder = (name: string): boolean => name.includes("$") || nameContainsPlaceholder(name);
 
 /** Also adds the text of the file at which a certain failure is reported, since a refused rendering may have none. */
 export async function confirmFailures(rendering: Rendering, { root, open, isSourceUncertain }: FailureContext): Promise<Rendering> {
@@ -26,7 +29,7 @@ export async function confirmFailures(rendering: Rendering, { root, open, isSour
       return { ...withoutCertainty(problem), message, nextStep: "Run git submodule update --init --recursive" };
     }
     const isPathUncertain =
-      missingPath !== undefined && (/\$|\{\{/.test(missingPath.replace(root, "")) || (await mayBeMissingOnlyHere(missingPath, root)));
+      missingPath !== undefined && (hasPlaceholder(missingPath.replace(root, "")) || (await mayBeMissingOnlyHere(missingPath, root)));
     if (isSourceUncertain || isPathUncertain || rendering.staleSources !== undefined) return withoutCertainty(problem);
     const text = files.get(file) ?? open?.get(file) ?? (await readTextWithin(file, root).catch(() => undefined));
     if (text === undefined) return problem;

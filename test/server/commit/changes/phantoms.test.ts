@@ -259,6 +259,49 @@ test("a Kustomization is checked with a CRD that lacks the status of a newer Flu
   expect(await plan(createHistory(before, change))).toEqual(["update Kustomization shop"]);
 });
 
+describe("an Application that a pipeline fills in", () => {
+  const toVariable = (name: string): string => `\${${name}}`;
+  const chart = {
+    "chart/Chart.yaml": "apiVersion: v2\nname: shop\nversion: 1.0.0\n",
+    "chart/templates/all.yaml": "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: a}\ndata:\n  level: x{{ .Values.level }}\n",
+    "chart/values.yaml": JSON.stringify({ dns: "None" }),
+    "envs/prod/values.yaml": "level: info\n",
+  };
+  const printRelease = (variable: string, options: object = {}): string =>
+    toYaml(application("shop", "chart", undefined, { helm: { valueFiles: [`/envs/${toVariable(variable)}/values.yaml`], ...options } }));
+
+  test.each([toVariable("ENV"), "__ENV__", "<ENV>"])("is not checked if its path has %s", async (placeholder) => {
+    const change = { "argo/shop.yaml": toYaml(application("shop", `envs/${placeholder}`)) };
+    expect(await plan(createHistory(chart, change))).toEqual(["create Application shop", `envs/${placeholder} is not in this repository`]);
+  });
+
+  test("does not fail for a values file whose path has a variable", async () => {
+    const repository = createHistory(chart, { "argo/shop.yaml": printRelease("ENV") });
+    expect(await plan(repository)).toEqual([
+      "create Application shop",
+      "create ConfigMap a",
+      `values from /envs/${toVariable("ENV")}/values.yaml are not read, and may change what the chart renders`,
+    ]);
+    expect(await (await openEditor(repository)).viewWith("to create")).not.toContain("fail");
+  });
+
+  test.each([false, true])("lists an edit of a values file that it may read (ignoreMissingValueFiles: %s)", async (ignores) => {
+    const before = { ...chart, "argo/shop.yaml": printRelease("ENV", { ignoreMissingValueFiles: ignores }) };
+    const { stdout } = await check(createHistory(before, { "envs/prod/values.yaml": "level: debug\n" }), "markdown");
+    expect(stdout).toMatch(/^### Apply plan: 1 not checked\n/);
+    expect(stdout).toContain("envs/prod/values.yaml (changed)");
+  });
+
+  test("fails if its parent applies the variable as it is", async () => {
+    const before = { ...chart, "root.yaml": toYaml(application("root", "argo")), "argo/other.yaml": printObjects(configMap("other")) };
+    expect(await plan(createHistory(before, { "argo/shop.yaml": printRelease("ENV") }))).toContain("error build-fails");
+  });
+
+  test("fails for a missing file whose path has a variable of Argo CD", async () => {
+    expect(await plan(createHistory(chart, { "argo/shop.yaml": printRelease("ARGOCD_APP_NAME") }))).toContain("error build-fails");
+  });
+});
+
 describe("the comment", () => {
   const comment = async (before: Readonly<Record<string, string>>, change: Tree): Promise<string> =>
     (await check(createHistory(before, change), "markdown")).stdout;

@@ -6,13 +6,15 @@ import type { ValuesSource } from "../../../render/helm/release.ts";
 import { attachTemplateLocations, type LocatedValue } from "../../../render/locatedValues.ts";
 import { createRenderProblemAt, throwFailureAt } from "../../../render/refusals.ts";
 import { readInlineValues } from "../../chartValues.ts";
-import type { SourceFolder } from "../../discovery.ts";
+import type { SourceFolder, UnitWorkspace } from "../../discovery.ts";
 import { parsePathGlob } from "../../globs.ts";
 import { itemsAt, parseLocatedObjects } from "../../locatedFields.ts";
 import { isDefaultBranch, mayBeThisRepository } from "../../sourceFolders.ts";
 import { expandBuildVariables, listSources, openSourceFolder, type SourceRenderRequest } from "./source.ts";
 
 const urlSchemePattern = /^[a-z][a-z0-9+.-]*:\/\//i;
+/** A `${NAME}` that is not part of Argo CD's build environment. */
+const foreignVariablePattern = /(?<!\$)\$\{(?!ARGOCD_|KUBE_)\w/;
 export const isGlob = (name: string): boolean => /[*?[]/.test(name) && !urlSchemePattern.test(name);
 
 /** Lists a source's Helm values files that are in this repository, for the repository index. */
@@ -54,6 +56,7 @@ async function resolveValueFileEntry(
   const { name } = parseValueFileEntry(String(entry.value), source.value, application.value);
   if (urlSchemePattern.test(name) && !name.startsWith("https://"))
     return [{ unknown: `values from a ${name.split(":", 1)[0]}:// address` }];
+  if (isFilledInBeforeApply(String(entry.value), workspace)) return [{ unknown: String(entry.value) }];
   const fileLocation = await locateValuesFile(entry, request, folder);
   const handleMissingFile = (): readonly ValuesSource[] =>
     isOptional
@@ -72,6 +75,14 @@ async function resolveValueFileEntry(
   return parseLocatedObjects(fileLocation.file, text).flatMap(({ value }) =>
     readInlineValues(attachTemplateLocations(entry, value), workspace),
   );
+}
+
+/**
+ * Whether a path has a variable that something else replaces before Argo CD, which would expand it to nothing, sees the Application. That
+ * is ruled out only if a parent applies the Application as it is.
+ */
+function isFilledInBeforeApply(name: string, { parentObject, hasUnknownVariables }: UnitWorkspace): boolean {
+  return foreignVariablePattern.test(name) && (parentObject === undefined || hasUnknownVariables);
 }
 
 /** Resolves a values file to its path on disk; undefined for a file inside a chart from a registry. */
