@@ -212,6 +212,8 @@ const changes: Launch = {
   trusted: true,
   prepare: async ({ workspace, aside }) => {
     cpSync(path.join(repository, "test/data/causes"), workspace, { recursive: true });
+    const database = "apiVersion: db.example.com/v1\nkind: Database\nmetadata: {name: orders, namespace: shop}\nspec: {size: 1}\n";
+    writeFileSync(path.join(workspace, "orders.yaml"), database);
     commitAll(workspace);
     pretendPushed(workspace, "https://git.example.com/acme/gitops.git");
     return { env: { KUBECONFIG: path.join(aside, "none") } };

@@ -47,6 +47,18 @@ export const run: () => Promise<void> = suite({
     await document.save();
   },
 
+  "an edited object that was not checked opens its diff against the base": async () => {
+    const document = await open("orders.yaml");
+    await replace(document, "/v1", "/v2");
+    await click(treeRow, "shop/orders");
+    await shows(".monaco-diff-editor", "The result is unknown");
+    await pictures("changes-not-checked");
+    await executeCommand("workbench.action.closeActiveEditor");
+    await replace(await open("orders.yaml"), "/v2", "/v1");
+    await shows(treeRow, "No changes");
+    await document.save();
+  },
+
   "with live objects, deleting a file loses its claim": async () => {
     await vscode.workspace.getConfiguration().update("fieldOwnership.live.files", ["live.json"], vscode.ConfigurationTarget.Workspace);
     const edit = new vscode.WorkspaceEdit();

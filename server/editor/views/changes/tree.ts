@@ -85,7 +85,8 @@ export function buildChangesTree(changes: Changes): ChangesTree | undefined {
     ...createGroup(
       "notChecked",
       `${notChecked.length} not checked`,
-      { outcome: "notChecked", description: notChecked[0]?.description ?? "" },
+      // Where nothing else changes, these rows are all that the view has to say.
+      { outcome: "notChecked", description: notChecked[0]?.description ?? "", isExpanded: verdict.outcome === "notChecked" },
       notChecked,
     ),
     ...createGroup("outOfScope", "Out of scope", { description: formatList(acceptedFiles.map(({ label }) => label)) }, acceptedFiles),
