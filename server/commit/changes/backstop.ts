@@ -128,10 +128,13 @@ function showDifferingObjects(plan: Plan, { differences }: ObjectVersions, conte
       : planned;
   const objects = [...plan.objects.map((planned) => replacements.get(planned) ?? planned), ...missingObjects].map(markIfUnchecked);
   const shown = unapplied.length === 0 ? { ...plan, objects } : { ...plan, objects, unapplied };
-  return objects.some(({ notChecked }) => notChecked === unpredictedEdit) ? withoutNoSyncVerdict(shown) : shown;
+  return context.isSimulated && objects.some(({ notChecked }) => notChecked === unpredictedEdit) ? withoutNoSyncVerdict(shown) : shown;
 }
 
-/** The deployer was predicted to see no difference, which an edit with an unknown effect puts in doubt. */
+/**
+ * The deployer was predicted to see no difference, which an edit with an unknown effect puts in doubt. A real cluster shows what the
+ * deployer compares, such as an Application that its set does not update, so the verdict stands there.
+ */
 function withoutNoSyncVerdict(plan: Plan): Plan {
   const { decision, ...undecided } = plan;
   return decision?.verdict === "no-sync" && decision.cause === "unchanged" ? undecided : plan;
