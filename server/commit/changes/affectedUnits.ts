@@ -23,7 +23,7 @@ import {
 import { findChangedDocumentation } from "./documentation.ts";
 import { findFormerRelease, matchMovedUnits } from "./movedUnits.ts";
 import { indexNamesakes } from "./namesakes.ts";
-import { findReach, isReferenceable, listDifferingObjects, printDeclaration } from "./reach.ts";
+import { findReach, haveSameDeclaration, isReferenceable, listDifferingObjects } from "./reach.ts";
 import { type BaseGap, createUnreadableInputFinder } from "./unreadableInputs.ts";
 import { findUnusedValues } from "./unusedValues.ts";
 
@@ -279,12 +279,9 @@ function standsForFiles({ source, declaration }: ApplyUnit): boolean {
   return source.kind === "files" || (source.kind === "unavailable" && declaration === undefined);
 }
 
-function isRedeclared({ declaration: before }: ApplyUnit, { declaration: after }: ApplyUnit): boolean {
+function isRedeclared(former: ApplyUnit, unit: ApplyUnit): boolean {
   // A deployer object that was read from the cluster is no part of the change.
-  if (after?.isLive) return false;
-  // Base and head share the parse of a file that has not changed.
-  if (before?.value === after?.value) return false;
-  return (before && printDeclaration(before)) !== (after && printDeclaration(after));
+  return !unit.declaration?.isLive && !haveSameDeclaration(former, unit);
 }
 
 function getIdentity({ tool, name, declaration }: ApplyUnit): string {

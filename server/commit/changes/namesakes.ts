@@ -7,7 +7,6 @@ import type { ApplyUnit } from "../../repository/deployers/public.ts";
 import { createRootFinder, getDestinationId } from "../placement/environments.ts";
 import type { UnitTree } from "../selection/unitTree.ts";
 import type { Sides } from "./changedInputs.ts";
-import { printDeclaration } from "./reach.ts";
 
 export interface Namesakes {
   /** Returns the one in the unit's own cluster. Environments often use the same names, so the two must share a root and deploy the same. */
@@ -60,8 +59,4 @@ function deploySame(unit: ApplyUnit, former: ApplyUnit): boolean {
   const readContent = ({ deployer }: ApplyUnit): Value =>
     new Map([...asMap(valueAt(deployer?.value, "spec"))].filter(([field]) => !scheduleFields.has(field)));
   return equalValues(readContent(unit), readContent(former));
-}
-
-export function haveSameDeclaration({ declaration: after }: ApplyUnit, { declaration: before }: ApplyUnit): boolean {
-  return (before && printDeclaration(before)) === (after && printDeclaration(after));
 }

@@ -137,7 +137,12 @@ export async function findReach(sides: Sides, changed: FileClosure, loadTexts: L
   };
 }
 
-export const printDeclaration: (declaration: { readonly value: Value }) => string = memoize(({ value }) => printJson(value));
+const printDeclaration = memoize(({ value }: { readonly value: Value }): string => printJson(value));
+
+export function haveSameDeclaration({ declaration: a }: ApplyUnit, { declaration: b }: ApplyUnit): boolean {
+  // Base and head share the parse of a file that has not changed.
+  return a?.value === b?.value || (a && printDeclaration(a)) === (b && printDeclaration(b));
+}
 
 function getLastWord(file: string): string {
   return path.basename(file).split(wordSeparator).at(-1) ?? "";

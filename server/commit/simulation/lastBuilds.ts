@@ -8,7 +8,8 @@ import { findInputRefusal, type Revision, readTextFile, toMountPath, toWorkingTr
 import type { ApplyUnit } from "../../repository/deployers/public.ts";
 import type { UnitChanges } from "../changes/affectedUnits.ts";
 import { createFileClosure, createTextLoader, hasChangedInput, type Sides } from "../changes/changedInputs.ts";
-import { getClusterIdentity, haveSameDeclaration } from "../changes/namesakes.ts";
+import { getClusterIdentity } from "../changes/namesakes.ts";
+import { haveSameDeclaration } from "../changes/reach.ts";
 import { type BaseGap, createUnreadableInputFinder } from "../changes/unreadableInputs.ts";
 import type { UnitSelection } from "../selection/selectUnits.ts";
 import { findDisabledEntry } from "../selection/unappliedInputs.ts";

@@ -22,7 +22,7 @@ import {
 } from "../../repository/deployers/public.ts";
 import type { SessionSources } from "../liveState/sources.ts";
 import type { OpenFile } from "../openFiles/openFile.ts";
-import { getTargetId } from "../openFiles/targets.ts";
+import { getTargetId, withoutNamespace } from "../openFiles/targets.ts";
 
 export interface PlacementResolver {
   /** Undefined if no deployer applies the file, or the cluster does not show where it runs. */
@@ -134,7 +134,7 @@ function namesCluster({ name, server }: Destination, context: { readonly context
   return name === context.context || (server !== undefined && normalize(server) === normalize(context.server));
 }
 
-function getDeployerId({ kubeconfig, context }: ClusterTarget, { file, name, value }: DeployerObject): string {
-  const clusterId = getTargetId({ kubeconfig, context, namespace: undefined });
+function getDeployerId(target: ClusterTarget, { file, name, value }: DeployerObject): string {
+  const clusterId = getTargetId(withoutNamespace(target));
   return [clusterId, file, stringAt(value, "kind"), name, findDestination(value)?.id].join("\n");
 }
