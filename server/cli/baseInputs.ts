@@ -87,7 +87,7 @@ export async function openBase(
     }),
   );
   const namedPaths = baseOptions.inputs.flatMap((name) => (name === "-" ? [] : toWorkingTreePath(revision, name)));
-  const endConfinement = confineReads(revision.root, createIgnoreLookup({ roots: [revision.root], env }, revision));
+  const endConfinement = confineReads(revision, createIgnoreLookup({ roots: [revision.root], env }, revision));
   return {
     revision,
     name: mergeTarget === undefined ? ref : `${mergeTarget.slice(0, 12)} (the target of this merge)`,

@@ -20,6 +20,7 @@ import {
   pathExistsSync,
   readRegularFile,
   readStream,
+  readWithoutWaiting,
   statPath,
 } from "../io/files/public.ts";
 import type { InputFileText } from "../unit/types/public.ts";
@@ -35,6 +36,8 @@ const maxMegabytes = 100;
 export const maxInputBytes: number = maxMegabytes * 1024 * 1024;
 /** The number of concurrent reads, which are I/O-bound. */
 const maxConcurrentReads = 16;
+/** A text with one of these may not be UTF-8, which only `readInput` decides. */
+const suspectCharacterPattern = /[\0\ufffd]/;
 
 export interface InputReadOptions {
   readonly cwd: string;
@@ -45,10 +48,12 @@ export interface InputReadOptions {
 }
 
 type InputLocation = Omit<InputFileText, "text">;
+/** A file that was found in a folder has its text already, unless reading it takes time or fails. */
+type ListedInput = InputFileText | InputLocation | { readonly problem: string };
 
 /** Reads every name: a file, a folder, or `-` for stdin. A file named twice is read once. */
 export async function readInputs(pathArguments: readonly string[], readOptions: InputReadOptions): Promise<InputReadResult> {
-  const listedFiles: (InputLocation | { readonly problem: string })[] = [];
+  const listedFiles: ListedInput[] = [];
   const seenPaths = new Set<string | undefined>();
   for (const name of pathArguments.flatMap((argument) => splitAtCommas(argument, readOptions.cwd))) {
     for (const listedFile of await listInputFiles(name, readOptions)) {
@@ -62,10 +67,14 @@ export async function readInputs(pathArguments: readonly string[], readOptions: 
 
   const inputs: InputFileText[] = [];
   const problems: string[] = [];
-  const read = async (listed: (typeof listedFiles)[number]) => ("problem" in listed ? listed : readInput(listed, readOptions));
-  for await (const result of mapConcurrently(listedFiles, maxConcurrentReads, read)) {
+  const unreadFiles = listedFiles.filter((listed): listed is InputLocation => !("text" in listed || "problem" in listed));
+  const resultsByFile = new Map<ListedInput, ListedInput>();
+  const read = async (listed: InputLocation) => ({ listed, result: await readInput(listed, readOptions) });
+  for await (const { listed, result } of mapConcurrently(unreadFiles, maxConcurrentReads, read)) resultsByFile.set(listed, result);
+  for (const listed of listedFiles) {
+    const result = resultsByFile.get(listed) ?? listed;
     if ("problem" in result) problems.push(result.problem);
-    else inputs.push(result);
+    else if ("text" in result) inputs.push(result);
   }
   return { inputs, problems };
 }
@@ -139,10 +148,7 @@ function readWithoutBlocking(fd: number, buffer: Buffer): number | undefined {
   }
 }
 
-async function listInputFiles(
-  name: string,
-  { cwd, recursive, onVendorFolder }: InputReadOptions,
-): Promise<readonly (InputLocation | { readonly problem: string })[]> {
+async function listInputFiles(name: string, { cwd, recursive, onVendorFolder }: InputReadOptions): Promise<readonly ListedInput[]> {
   if (name === "-") return [{ name: "<stdin>", path: undefined, isNamed: true }];
   const absolutePath = path.resolve(cwd, name);
   try {
@@ -155,12 +161,14 @@ async function listInputFiles(
       for (const entry of await listFolder(folder.path)) {
         // Only the name that the user typed can need normalizing.
         const entryName = isInNamedFolder ? path.join(name, entry.name) : folder.name + path.sep + entry.name;
-        const location = { name: entryName, path: joinName(folder.path, entry.name) };
+        const entryPath = joinName(folder.path, entry.name);
         if (!entry.isDirectory()) {
-          if (isInputName(entry.name, entry.parentPath, onVendorFolder !== undefined))
-            files.push({ ...location, isNamed: false, isInNamedFolder });
+          if (!isInputName(entry.name, folder.path, onVendorFolder !== undefined)) continue;
+          const text = entry.isFile() ? readWithoutWaiting(entryPath, maxInputBytes, true)?.text : undefined;
+          const file = { name: entryName, path: entryPath, isNamed: false, isInNamedFolder };
+          files.push(text === undefined || suspectCharacterPattern.test(text) ? file : Object.assign(file, { text }));
         } else if (recursive && entry.name === "vendor" && onVendorFolder !== undefined) onVendorFolder(entryName);
-        else if (recursive && entry.name !== ".git") folders.push(location);
+        else if (recursive && entry.name !== ".git") folders.push({ name: entryName, path: entryPath });
       }
     }
     if (files.length > 0) return files.sort((a, b) => (a.name < b.name ? -1 : 1));

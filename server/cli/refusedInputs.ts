@@ -7,6 +7,7 @@ import {
   findReadRefusal,
   findRepositoryRoot,
   getErrorCode,
+  isKnownToBeAllowed,
   listFolderAndAncestors,
   type ReadRefusal,
   type Revision,
@@ -39,7 +40,8 @@ export async function screenInputs(files: readonly InputFileText[], isUserSuppli
   const [inputs, problems, refused] = [[] as InputFileText[], [] as string[], [] as RefusedInput[]];
   for (const input of files) {
     const { name, path: file, isNamed, text } = input;
-    const refusal = file === undefined ? undefined : await findInputRefusal(file, isUserSupplied).catch(getErrorCode);
+    const refusal =
+      file === undefined || isKnownToBeAllowed(file) ? undefined : await findInputRefusal(file, isUserSupplied).catch(getErrorCode);
     if (file === undefined || refusal === undefined) inputs.push(input);
     else if (typeof refusal === "string") problems.push(describeUnreadable(name, refusal));
     else if (isNamed || isUserSupplied) problems.push(describeUnreadable(name, `${refusal.message}. ${refusal.nextStep}`));

@@ -2,26 +2,49 @@
 import fs, { type Stats } from "node:fs";
 import { promisify } from "node:util";
 
-export interface FileSyscalls {
-  open(file: string, flags: number): number | Promise<number>;
-  fstat(descriptor: number): Stats | Promise<Stats>;
-  /** Fills `content` from `offset` on, reading the file at the same offset. Returns the number of bytes read. */
-  read(descriptor: number, content: Buffer, offset: number): number | Promise<number>;
-  close(descriptor: number): void | Promise<void>;
+const [fstat, read, close] = [promisify(fs.fstat), promisify(fs.read), promisify(fs.close)];
+/** Without O_NONBLOCK, opening a FIFO waits for a writer. Windows has neither FIFOs nor the flag. */
+const openFlags = fs.constants.O_RDONLY | (fs.constants.O_NONBLOCK ?? 0);
+
+/** Reads at most the size that the file had when it was opened. */
+export async function readFileAsync(file: string, maxBytes: number): Promise<Buffer> {
+  const descriptor = await promisify(fs.open)(file, openFlags);
+  try {
+    const bytes = allocateFor(await fstat(descriptor), maxBytes);
+    for (let length = 0; length < bytes.length; ) {
+      const { bytesRead } = await read(descriptor, bytes, length, bytes.length - length, length);
+      if (bytesRead === 0) return bytes.subarray(0, length);
+      length += bytesRead;
+    }
+    return bytes;
+  } finally {
+    await close(descriptor);
+  }
 }
 
-const readAsync = promisify(fs.read);
+/** Like `readFileAsync`. */
+export function readFileSync(file: string, maxBytes: number): { readonly stats: Stats; readonly bytes: Buffer } {
+  const descriptor = fs.openSync(file, openFlags);
+  try {
+    const stats = fs.fstatSync(descriptor);
+    const bytes = allocateFor(stats, maxBytes);
+    for (let length = 0; length < bytes.length; ) {
+      const bytesRead = fs.readSync(descriptor, bytes, length, bytes.length - length, length);
+      if (bytesRead === 0) return { stats, bytes: bytes.subarray(0, length) };
+      length += bytesRead;
+    }
+    return { stats, bytes };
+  } finally {
+    fs.closeSync(descriptor);
+  }
+}
 
-export const asyncFileSyscalls: FileSyscalls = {
-  open: promisify(fs.open),
-  fstat: promisify(fs.fstat),
-  read: async (descriptor, content, offset) => (await readAsync(descriptor, content, offset, content.length - offset, offset)).bytesRead,
-  close: promisify(fs.close),
-};
+function allocateFor(stats: Stats, maxBytes: number): Buffer {
+  if (!stats.isFile()) throw createErrorWithCode("ENOTFILE");
+  if (stats.size > maxBytes) throw createErrorWithCode("EFBIG");
+  return Buffer.allocUnsafe(stats.size);
+}
 
-export const syncFileSyscalls: FileSyscalls = {
-  open: fs.openSync,
-  fstat: (descriptor) => fs.fstatSync(descriptor),
-  read: (descriptor, content, offset) => fs.readSync(descriptor, content, offset, content.length - offset, offset),
-  close: fs.closeSync,
-};
+export function createErrorWithCode(code: string): Error {
+  return Object.assign(new Error(code), { code });
+}

@@ -3,7 +3,8 @@
  * `regularFile.ts` look here first, so the index and the renderers read such a folder like any other, and none of it is written to disk.
  */
 import path from "node:path";
-import { getOrCompute } from "../../../shared/fieldpath/collections.ts";
+import { collectReachable, getOrCompute } from "../../../shared/fieldpath/collections.ts";
+import { isNormalAbsolutePath } from "./paths.ts";
 
 /** What a mount has at a path, in place of what the working tree has. */
 export type MountEntry =
@@ -36,6 +37,8 @@ export interface MountedPath {
 
 interface IndexedMount extends Mount {
   readonly childrenByFolder: ReadonlyMap<string, ReadonlyMap<string, MountEntry>>;
+  /** The folders that have an entry below them, at any depth. */
+  readonly foldersWithEntries: ReadonlySet<string>;
   /** Reading one file resolves its path about ten times. */
   readonly resolvedPaths: Map<string, MountedPath | string>;
 }
@@ -51,7 +54,8 @@ export function addMount(mount: Mount): () => void {
     const folder = getParentKey(name);
     childrenByFolder.set(folder, (childrenByFolder.get(folder) ?? new Map()).set(path.posix.basename(name), entry));
   }
-  const indexedMount = { ...mount, childrenByFolder, resolvedPaths: new Map() };
+  const foldersWithEntries = collectReachable(childrenByFolder.keys(), (folder) => [getParentKey(folder)]);
+  const indexedMount = { ...mount, childrenByFolder, foldersWithEntries, resolvedPaths: new Map() };
   mounts = [indexedMount, ...mounts];
   return () => {
     mounts = mounts.filter((other) => other !== indexedMount);
@@ -61,7 +65,30 @@ export function addMount(mount: Mount): () => void {
 /** Resolves a path inside a mount. Returns an error code if it does not exist there, and undefined for a path outside all mounts. */
 export function findMountedPath(file: string): MountedPath | string | undefined {
   const mount = mounts.find(({ folder }) => startsWithFolder(file, folder));
-  return mount && getOrCompute(mount.resolvedPaths, file, () => resolveMountedPath(mount, file));
+  if (mount === undefined) return undefined;
+  if (!isBesideEntries(mount, file)) return getOrCompute(mount.resolvedPaths, file, () => resolveMountedPath(mount, file));
+  return { mount, realPath: file, diskPath: mount.root + file.slice(mount.folder.length), entry: undefined, children: noChildren };
+}
+
+/** Returns the path on disk that a path stands for; undefined if a revision has something of its own there, or a link on the way. */
+export function findUnchangedDiskPath(file: string): string | undefined {
+  const mounted = findMountedPath(file);
+  if (mounted === undefined) return file;
+  return typeof mounted === "object" && mounted.entry === undefined && mounted.realPath === file ? mounted.diskPath : undefined;
+}
+
+/** Whether a path leads into a part of the working tree in which the mount replaces nothing, as almost all do. */
+function isBesideEntries({ folder, entries, foldersWithEntries }: IndexedMount, file: string): boolean {
+  if (!isNormalAbsolutePath(file)) return false;
+  for (let end = folder.length; end < file.length; ) {
+    const slash = file.indexOf("/", end + 1);
+    end = slash < 0 ? file.length : slash;
+    const key = file.slice(folder.length + 1, end);
+    const entry = entries.get(key);
+    if (entry !== undefined && (entry.kind !== "folder" || !entry.isOnDisk)) return false;
+    if (entry === undefined && !foldersWithEntries.has(key)) return true;
+  }
+  return false;
 }
 
 function resolveMountedPath(mount: IndexedMount, file: string): MountedPath | string {

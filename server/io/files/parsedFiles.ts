@@ -3,13 +3,15 @@
 import { setImmediate } from "node:timers/promises";
 import { mapConcurrently } from "../async/mapConcurrently.ts";
 import { findMatchingFiles, type GlobScope, isInSearchScope, resolvesInside } from "./findFiles.ts";
-import { findInputRefusal, isConfined } from "./readPolicy.ts";
+import { findInputRefusal, isConfined, isKnownToBeAllowed } from "./readPolicy.ts";
 import {
+  allowsBlocking,
   type FileStats,
   getErrorCode,
   isKnownToBeMissing,
   limitExceededCode,
   readTextFile,
+  readWithoutWaiting,
   statRegularFile,
   type UnreadableFileHandler,
 } from "./regularFile.ts";
@@ -83,6 +85,32 @@ export function createParsedFileCache<T>({
 }: ParsedFileCacheOptions<T>): ParsedFileCache<T> {
   let cache: ReadonlyMap<string, ParsedFile<T>> = new Map();
 
+  function parseFile(file: string, { size, mtimeMs }: FileStats, text: string, fingerprint: string): ParsedFile<T> {
+    return { fingerprint, size, modifiedAt: mtimeMs, parsedContent: parse(text, file) };
+  }
+
+  function findKnownParse(file: string, stats: FileStats): ParsedFile<T> | undefined {
+    const cachedFile = cache.get(file);
+    return getSharedParses?.().get(stats) ?? (cachedFile && cachedFile.fingerprint === getFingerprint(stats) ? cachedFile : undefined);
+  }
+
+  function parseSavedFile(file: string, stats: FileStats, text: string): ParsedFile<T> {
+    const parsedFile = parseFile(file, stats, text, getFingerprint(stats));
+    getSharedParses?.().set(stats, parsedFile);
+    return parsedFile;
+  }
+
+  /** Does the work of `readAndParse` for an ordinary small file of the command line. Undefined for any other. */
+  function parseWithoutWaiting(file: string, byteLimit: number): ParsedFile<T> | undefined {
+    if (!allowsBlocking() || getUnsavedText?.(file) !== undefined || (!isKnownToBeAllowed(file) && isConfined(file))) return undefined;
+    const content = readWithoutWaiting(file, byteLimit);
+    try {
+      return content && (findKnownParse(file, content.stats) ?? parseSavedFile(file, content.stats, content.text));
+    } catch {
+      return undefined;
+    }
+  }
+
   async function readAndParse(
     file: string,
     allowedRoots: readonly string[] | undefined,
@@ -96,17 +124,11 @@ export function createParsedFileCache<T>({
       const refusal = isConfined(file) ? await findInputRefusal(file, isUserSupplied) : undefined;
       if (refusal !== undefined)
         return { fingerprint: refusal.cause, size: 0, modifiedAt: 0, parsedContent: createUnreadableValue?.(refusal.message, file) };
-      const { mtimeMs, size } = stats;
       const unsavedText = getUnsavedText?.(file);
-      const sharedParses = unsavedText === undefined && size <= byteLimit ? getSharedParses?.() : undefined;
-      const sharedParse = sharedParses?.get(stats);
-      if (sharedParse !== undefined) return sharedParse;
-      const fingerprint = unsavedText ?? `${mtimeMs}/${size}`;
-      if (cachedFile?.fingerprint === fingerprint) return cachedFile;
-      const text = unsavedText ?? (await readTextFile(file, byteLimit, stats));
-      const parsedFile = { fingerprint, size, modifiedAt: mtimeMs, parsedContent: parse(text, file) };
-      sharedParses?.set(stats, parsedFile);
-      return parsedFile;
+      if (unsavedText !== undefined)
+        return cachedFile?.fingerprint === unsavedText ? cachedFile : parseFile(file, stats, unsavedText, unsavedText);
+      const knownParse = stats.size <= byteLimit ? findKnownParse(file, stats) : undefined;
+      return knownParse ?? parseSavedFile(file, stats, await readTextFile(file, byteLimit, stats));
     } catch (error) {
       const code = getErrorCode(error);
       if (missingFileCodes.has(code)) return undefined;
@@ -130,21 +152,31 @@ export function createParsedFileCache<T>({
       file,
       first: await readAndParse(file, allowedRoots, Math.min(maxBytes, remainingBytes)),
     });
-    let lastTurnAt = performance.now();
-    // Most candidates for an optional file, such as a Chart.yaml in each folder, do not exist.
-    const candidates = [...files].filter((file) => !isKnownToBeMissing(file));
-    for await (const { file, first } of mapConcurrently(candidates, maxConcurrentReads, readWithinBudget)) {
-      // Files that were read concurrently may have used up the budget.
-      const parsedFile =
-        first !== undefined && first.size > remainingBytes ? await readAndParse(file, allowedRoots, remainingBytes) : first;
-      if (parsedFile === undefined) continue;
+    function add(file: string, parsedFile: ParsedFile<T> | undefined): void {
+      if (parsedFile === undefined) return;
       nextCache.set(file, parsedFile);
       remainingBytes -= parsedFile.size;
+    }
+    /** The files that need waiting for. They are read before the next one that does not, so that the cache keeps the order. */
+    const pendingFiles: string[] = [];
+    async function readPendingFiles(): Promise<void> {
+      // Files that were read concurrently may have used up the budget.
+      for await (const { file, first } of mapConcurrently(pendingFiles.splice(0), maxConcurrentReads, readWithinBudget))
+        add(file, first !== undefined && first.size > remainingBytes ? await readAndParse(file, allowedRoots, remainingBytes) : first);
+    }
+    let lastTurnAt = performance.now();
+    for (const file of files) {
+      const parsedFile = allowedRoots === undefined ? parseWithoutWaiting(file, Math.min(maxBytes, remainingBytes)) : undefined;
+      if (parsedFile !== undefined && pendingFiles.length > 0) await readPendingFiles();
+      if (parsedFile !== undefined && parsedFile.size <= remainingBytes) add(file, parsedFile);
+      // Most candidates for an optional file, such as a Chart.yaml in each folder, do not exist.
+      else if (!isKnownToBeMissing(file)) pendingFiles.push(file);
       // The CLI's blocking reads never return to the event loop, where builds wait to start.
-      if (nextCache.size % 8 !== 0 || performance.now() - lastTurnAt < maxBlockingMs) continue;
+      if (parsedFile === undefined || nextCache.size % 32 !== 0 || performance.now() - lastTurnAt < maxBlockingMs) continue;
       await setImmediate();
       lastTurnAt = performance.now();
     }
+    await readPendingFiles();
     const previousCache = cache;
     cache = nextCache;
     const hasChanged = (file: string): boolean => previousCache.get(file)?.parsedContent !== nextCache.get(file)?.parsedContent;
@@ -170,4 +202,8 @@ export function createParsedFileCache<T>({
     isEmpty: () => cache.size === 0,
     all: () => cache,
   };
+}
+
+function getFingerprint({ mtimeMs, size }: FileStats): string {
+  return `${mtimeMs}/${size}`;
 }

@@ -4,9 +4,11 @@
  */
 import path from "node:path";
 
+const unusualSegmentPattern = /\/(?:[/.]|$)/;
+
 /** True only if resolving leaves the path as it is. A name that starts with a dot takes the slow way. */
-function isNormalAbsolutePath(file: string): boolean {
-  return path.sep === "/" && file[0] === "/" && !file.endsWith("/") && !file.includes("//") && !file.includes("/.");
+export function isNormalAbsolutePath(file: string): boolean {
+  return path.sep === "/" && file[0] === "/" && !unusualSegmentPattern.test(file);
 }
 
 /** `path.resolve` of one path. */

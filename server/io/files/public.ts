@@ -66,6 +66,7 @@ export {
   findInputRefusal,
   findReadRefusal,
   type GitSource,
+  isKnownToBeAllowed,
   isLackedByDeployer,
   type ReadRefusal,
   type ReadScope,
@@ -82,6 +83,7 @@ export {
   pathExistsSync,
   readRegularFile,
   readTextFile,
+  readWithoutWaiting,
   resolveRealPath,
   statPath,
 } from "./regularFile.ts";

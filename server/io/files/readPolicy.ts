@@ -11,7 +11,8 @@ import { readlink } from "node:fs/promises";
 import path from "node:path";
 import { findRepositoryRoot, isWithin, listFolderAndAncestors, toSlashes } from "./findFiles.ts";
 import type { IsIgnored } from "./git/ignoredFiles.ts";
-import { findMountedPath, findWorkingTree } from "./mounts.ts";
+import type { Revision } from "./git/revision.ts";
+import { findMountedPath, findUnchangedDiskPath, findWorkingTree } from "./mounts.ts";
 import { toRelativePath } from "./paths.ts";
 import { findStats, getErrorCode, resolveRealPath, withDiskTimeout } from "./regularFile.ts";
 
@@ -53,6 +54,7 @@ export interface ReadRefusal {
 interface Confinement {
   readonly root: string;
   readonly isIgnored: IsIgnored;
+  readonly isCommittedFile: Revision["isCommittedFile"];
   /** The paths in the working tree that are not ignored and pass through no link. Both revisions ask about each of them several times. */
   readonly plainPaths: Set<string>;
 }
@@ -63,8 +65,8 @@ const maxDanglingLinks = 8;
 let confinements: readonly Confinement[] = [];
 
 /** Confines all reads in a repository and its revisions, and returns the function that ends this. */
-export function confineReads(root: string, isIgnored: IsIgnored): () => void {
-  const confinement = { root, isIgnored, plainPaths: new Set<string>() };
+export function confineReads({ root, isCommittedFile }: Pick<Revision, "root" | "isCommittedFile">, isIgnored: IsIgnored): () => void {
+  const confinement = { root, isIgnored, isCommittedFile, plainPaths: new Set<string>() };
   confinements = [confinement, ...confinements];
   return () => {
     confinements = confinements.filter((other) => other !== confinement);
@@ -96,11 +98,16 @@ export function findConfinedRoot(target: string): string | undefined {
   return listFolderAndAncestors(target).find((folder) => findWorkingTree(folder) === root);
 }
 
-/** Returns the path on disk that a path stands for; undefined if a revision has something of its own there, or a link on the way. */
-function findUnchangedDiskPath(file: string): string | undefined {
-  const mounted = findMountedPath(file);
-  if (mounted === undefined) return file;
-  return typeof mounted === "object" && mounted.entry === undefined && mounted.realPath === file ? mounted.diskPath : undefined;
+/** A file that Git tracks is not ignored, and one that it finds unchanged passes through no link. */
+function isPlainPath({ plainPaths, isCommittedFile }: Confinement, diskPath: string): boolean {
+  return (isCommittedFile(diskPath) && !gitFolderPattern.test(diskPath)) || plainPaths.has(diskPath);
+}
+
+/** Whether a file of a confined repository or revision may be read, as far as that shows without asking the disk. */
+export function isKnownToBeAllowed(file: string): boolean {
+  const diskPath = confinements.length === 0 ? undefined : findUnchangedDiskPath(file);
+  const confinement = diskPath === undefined ? undefined : confinements.find(({ root }) => isWithin(diskPath, root));
+  return diskPath !== undefined && confinement !== undefined && isPlainPath(confinement, diskPath);
 }
 
 /** Says why a build may not read a path; undefined if it may. Rejects if the disk cannot tell where the path leads. */
@@ -109,7 +116,7 @@ export async function findReadRefusal(file: string, scope: ReadScope): Promise<R
   const confinement = findConfinement(root);
   const isInConfinedRoot = confinement?.root === findWorkingTree(root) && isWithin(file, root);
   const diskPath = isInConfinedRoot ? findUnchangedDiskPath(file) : undefined;
-  if (diskPath !== undefined && confinement?.plainPaths.has(diskPath)) return undefined;
+  if (diskPath !== undefined && confinement !== undefined && isPlainPath(confinement, diskPath)) return undefined;
   const realRoot = await resolveRealPath(root).catch(() => root);
   const refuse = (cause: ReadRefusal["cause"]): Promise<ReadRefusal> => describeRefusal(cause, file, scope);
   // Such a path is not even resolved: for a network path, Windows would send the user's credentials.
@@ -147,7 +154,7 @@ export async function isLackedByDeployer(file: string, scope: ReadScope): Promis
  * `.git` is refused, since kubectl follows links and reads ignored files.
  */
 export async function findInputRefusal(file: string, isUserSupplied = false): Promise<ReadRefusal | undefined> {
-  if (findConfinement(file)?.plainPaths.has(findUnchangedDiskPath(file) ?? "")) return undefined;
+  if (isKnownToBeAllowed(file)) return undefined;
   const confinedRoot = findConfinedRoot(file);
   if (confinedRoot !== undefined) return findReadRefusal(file, { root: confinedRoot, isUserSupplied });
   if (!gitFolderPattern.test(await resolveRealPath(file).catch(() => file))) return undefined;

@@ -1,4 +1,4 @@
-import { createErrorWithCode } from "./regularFile.ts";
+import { createErrorWithCode } from "./fileCalls.ts";
 
 /** Reads a stream to its end. Like `readRegularFile`, fails with EFBIG beyond `maxBytes`. */
 export async function readStream(stream: AsyncIterable<Buffer>, maxBytes: number): Promise<Buffer> {

@@ -9,14 +9,14 @@ import { readdir, realpath } from "node:fs/promises";
 import path from "node:path";
 import { promisify } from "node:util";
 import { memoize } from "../../../shared/fieldpath/collections.ts";
-import { findDiskMemo, rememberContent } from "./diskMemo.ts";
-import { asyncFileSyscalls, type FileSyscalls, syncFileSyscalls } from "./fileCalls.ts";
-import { findMountedPath, type MountedPath, toMountPath } from "./mounts.ts";
+import { type FileContent, findDiskMemo, findRememberedFile, rememberFile } from "./diskMemo.ts";
+import { createErrorWithCode, readFileAsync, readFileSync } from "./fileCalls.ts";
+import { findMountedPath, findUnchangedDiskPath, type MountedPath, toMountPath } from "./mounts.ts";
 import { joinName, toAbsolutePath } from "./paths.ts";
 import { decodeText } from "./textEncoding.ts";
 
 export type FileStats = Pick<Stats, "size" | "mtimeMs" | "isFile" | "isDirectory" | "isFIFO">;
-export type DirectoryEntry = Pick<Dirent, "name" | "parentPath" | "isFile" | "isDirectory" | "isSymbolicLink">;
+export type DirectoryEntry = Pick<Dirent, "name" | "isFile" | "isDirectory" | "isSymbolicLink">;
 
 const stat = promisify(fs.stat);
 
@@ -46,6 +46,8 @@ export function allowsBlocking(): boolean {
  * may hang, or the path is a symlink, which may point to another disk.
  */
 function statWithoutWaiting(file: string): Stats | undefined | "unknown" {
+  const rememberedFile = findRememberedFile(file);
+  if (rememberedFile !== undefined) return rememberedFile.stats;
   if (responsiveFolders?.has(path.dirname(file)) !== true) return "unknown";
   const knownStats = findDiskMemo(file)?.stats;
   const stats = knownStats?.has(file) ? knownStats.get(file) : fs.lstatSync(file, { throwIfNoEntry: false });
@@ -68,11 +70,12 @@ function resolveInMount(file: string): MountedPath | undefined {
 
 export async function listFolder(folder: string): Promise<readonly DirectoryEntry[]> {
   const mounted = resolveInMount(folder);
-  return mounted === undefined ? listDiskFolder(folder) : listMountedFolder(folder, mounted);
+  return mounted === undefined ? listDiskFolder(folder) : listMountedFolder(mounted);
 }
 
-async function listMountedFolder(parentPath: string, { entry, diskPath, children }: MountedPath): Promise<readonly DirectoryEntry[]> {
+async function listMountedFolder({ entry, diskPath, children }: MountedPath): Promise<readonly DirectoryEntry[]> {
   if (entry?.kind === "file") throw createErrorWithCode("ENOTDIR");
+  if (entry === undefined && children.size === 0) return listDiskFolder(diskPath);
   const diskEntries =
     entry?.isOnDisk === false ? [] : await listDiskFolder(diskPath).catch((error: unknown) => (entry ? [] : Promise.reject(error)));
   const getKind = (child: Dirent): string =>
@@ -84,7 +87,6 @@ async function listMountedFolder(parentPath: string, { entry, diskPath, children
     .sort(([a], [b]) => (a < b ? -1 : 1))
     .map(([name, kind]) => ({
       name,
-      parentPath,
       isFile: () => kind === "file",
       isDirectory: () => kind === "folder",
       isSymbolicLink: () => kind === "link",
@@ -225,40 +227,31 @@ export async function readRegularFile(file: string, maxBytes: number, knownStats
     if (entry.content.length > maxBytes) throw createErrorWithCode("EFBIG");
     return entry.content;
   }
-  const knownContent = findDiskMemo(diskPath)?.contents.get(diskPath);
-  if (knownContent !== undefined && knownContent.length <= maxBytes) return knownContent;
-  if (responsiveFolders !== undefined && stats.size <= maxSyncReadBytes)
-    return rememberContent(diskPath, await openAndRead(syncFileSyscalls, diskPath, maxBytes));
-  return withDiskTimeout(() => openAndRead(asyncFileSyscalls, diskPath, maxBytes));
+  if (responsiveFolders === undefined || stats.size > maxSyncReadBytes) return withDiskTimeout(() => readFileAsync(diskPath, maxBytes));
+  return (readWithoutWaiting(diskPath, maxBytes) ?? readFileSync(diskPath, maxBytes)).bytes;
+}
+
+/**
+ * Reads a small regular file at once, since a run reads thousands and a promise costs more than most of them. Undefined for any other path,
+ * and after any error: `readRegularFile` then has the answer. `isListedAsFile`: its folder's listing has shown that it is a regular file.
+ */
+export function readWithoutWaiting(file: string, maxBytes: number, isListedAsFile = false): FileContent | undefined {
+  const diskPath = responsiveFolders && findUnchangedDiskPath(file);
+  if (diskPath === undefined) return undefined;
+  const rememberedFile = findRememberedFile(diskPath);
+  if (rememberedFile !== undefined) return rememberedFile.bytes.length <= maxBytes ? rememberedFile : undefined;
+  try {
+    const stats = isListedAsFile ? undefined : (statWithoutWaiting(diskPath) ?? "unknown");
+    if (stats === "unknown" || stats?.isFile() === false) return undefined;
+    const read = readFileSync(diskPath, Math.min(maxBytes, maxSyncReadBytes));
+    return rememberFile(diskPath, stats ?? read.stats, read.bytes);
+  } catch {
+    return undefined;
+  }
 }
 
 export async function readTextFile(file: string, maxBytes: number, knownStats?: FileStats): Promise<string> {
   return decodeText(await readRegularFile(file, maxBytes, knownStats));
-}
-
-async function openAndRead(calls: FileSyscalls, file: string, maxBytes: number): Promise<Buffer> {
-  // Without O_NONBLOCK, opening a FIFO waits for a writer. Windows has neither FIFOs nor the flag.
-  const descriptor = await calls.open(file, fs.constants.O_RDONLY | (fs.constants.O_NONBLOCK ?? 0));
-  try {
-    const stats = await calls.fstat(descriptor);
-    if (!stats.isFile()) throw createErrorWithCode("ENOTFILE");
-    if (stats.size > maxBytes) throw createErrorWithCode("EFBIG");
-    return await readAll(calls, descriptor, stats.size);
-  } finally {
-    await calls.close(descriptor);
-  }
-}
-
-/** Reads at most the size that the file had when it was opened. */
-async function readAll({ read }: FileSyscalls, descriptor: number, size: number): Promise<Buffer> {
-  const content = Buffer.allocUnsafe(size);
-  let length = 0;
-  while (length < size) {
-    const bytesRead = await read(descriptor, content, length);
-    if (bytesRead === 0) break;
-    length += bytesRead;
-  }
-  return content.subarray(0, length);
 }
 
 /** Rejects if disk I/O times out. The operation keeps running, since Node can't cancel it. */
@@ -277,10 +270,6 @@ export async function withDiskTimeout<T>(work: () => Promise<T>): Promise<T> {
     timer = setTimeout(() => setImmediate(onTimeout), diskTimeoutMs);
   });
   return Promise.race([operation, timeout]).finally(() => clearTimeout(timer));
-}
-
-export function createErrorWithCode(code: string): Error {
-  return Object.assign(new Error(code), { code });
 }
 
 export function getErrorCode(error: unknown): string {

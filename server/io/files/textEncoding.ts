@@ -12,6 +12,8 @@ const decoders = new Map<string, TextDecoder>();
 export function decodeText(bytes: Uint8Array, options: { readonly fatal?: boolean } = {}): string {
   if (bytes[0] === 0 && Buffer.from(bytes.subarray(0, gitCryptHeader.length)).toString("latin1") === gitCryptHeader) return gitCryptHeader;
   const [encoding, fatal] = [detectEncoding(bytes), options.fatal === true];
+  // Without a byte order mark, a Buffer decodes itself to the same text in a fraction of the time.
+  if (encoding === "utf-8" && !fatal && bytes[0] !== 0xef && Buffer.isBuffer(bytes)) return bytes.toString();
   return getOrCompute(decoders, `${encoding} ${fatal}`, () => new TextDecoder(encoding, { fatal })).decode(bytes);
 }
 
@@ -24,7 +26,7 @@ export function encodeLikeOriginal(original: Uint8Array, text: string): Buffer {
   return encoding === "utf-16le" ? littleEndian : littleEndian.swap16();
 }
 
-function detectEncoding([firstByte, secondByte]: Uint8Array): Encoding {
-  if (firstByte === 0xff && secondByte === 0xfe) return "utf-16le";
-  return firstByte === 0xfe && secondByte === 0xff ? "utf-16be" : "utf-8";
+function detectEncoding(bytes: Uint8Array): Encoding {
+  if (bytes[0] === 0xff && bytes[1] === 0xfe) return "utf-16le";
+  return bytes[0] === 0xfe && bytes[1] === 0xff ? "utf-16be" : "utf-8";
 }

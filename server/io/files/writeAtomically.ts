@@ -1,7 +1,7 @@
 import { randomUUID } from "node:crypto";
 import fs from "node:fs";
 import path from "node:path";
-import { createErrorWithCode } from "./regularFile.ts";
+import { createErrorWithCode } from "./fileCalls.ts";
 
 /**
  * Replaces or creates a file, so that it has either its old or its new content at every moment. An existing file keeps its mode and owner,

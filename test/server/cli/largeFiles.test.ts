@@ -1,10 +1,9 @@
 /** Files that are hard to index are either searched for deployers or reported as a gap. */
-import { truncateSync } from "node:fs";
+import fs, { truncateSync } from "node:fs";
 import path from "node:path";
 import { expect, test, vi } from "vitest";
 import type { JsonUnit } from "../../../server/cli/jsonReport.ts";
-import { asyncFileSyscalls, syncFileSyscalls } from "../../../server/io/files/fileCalls.ts";
-import { createErrorWithCode } from "../../../server/io/files/regularFile.ts";
+import { createErrorWithCode } from "../../../server/io/files/fileCalls.ts";
 import { cli } from "../../support/cli.ts";
 import { folderWith } from "../../support/folder.ts";
 
@@ -52,11 +51,11 @@ test("a file that is too large to read is a gap, unless it holds the saved live 
 test("an unreadable file is a gap", async ({ onTestFinished }) => {
   const { root } = folderWith({ ...apps, "flux/locked.yaml": flux });
   // File modes do not stop root, and Windows ignores them.
-  for (const calls of [syncFileSyscalls, asyncFileSyscalls]) {
-    const { open } = calls;
-    const spy = vi.spyOn(calls, "open").mockImplementation((file, flags) => {
+  for (const call of ["open", "openSync"] as const) {
+    const open = fs[call] as (...parameters: unknown[]) => number;
+    const spy = vi.spyOn(fs, call).mockImplementation((file: unknown, ...rest: unknown[]) => {
       if (String(file).endsWith("locked.yaml")) throw createErrorWithCode("EACCES");
-      return open(file, flags);
+      return open(file, ...rest);
     });
     onTestFinished(() => spy.mockRestore());
   }

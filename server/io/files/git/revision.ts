@@ -5,8 +5,10 @@
 import { createHash } from "node:crypto";
 import { lstat, readlink } from "node:fs/promises";
 import path from "node:path";
+import { groupBy } from "../../../../shared/fieldpath/collections.ts";
 import { isLockedByGitCrypt } from "../../../../shared/manifest/gitCrypt.ts";
 import { isLfsPointer } from "../../../../shared/manifest/gitLfs.ts";
+import { toSlashes } from "../findFiles.ts";
 import { addMount, findWorkingTree, type Mount, type MountEntry } from "../mounts.ts";
 import { readRegularFile, resolveRealPath, withDiskTimeout } from "../regularFile.ts";
 import { findLocalGit, type GitOptions, type LocalGit, readBlobs, toGitConfigArgs } from "./git.ts";
@@ -21,6 +23,8 @@ export interface Revision extends Omit<Mount, "entries"> {
   readonly changedFiles: readonly string[];
   /** The revision's symbolic links, as paths in the working tree. */
   readonly links: readonly string[];
+  /** Whether a path in the working tree is a regular file of the revision, whose timestamps Git finds unchanged. */
+  isCommittedFile(file: string): boolean;
   /** False if the clone lacks the revision's version of a changed file. Reading that file then fails. */
   readonly isComplete: boolean;
   /** The changed files whose content Git's objects do not show, although a deployer may get it. */
@@ -49,6 +53,8 @@ interface TreeEntry {
 interface Differences {
   readonly entries: Map<string, MountEntry>;
   readonly changedNames: Set<string>;
+  /** Whether Git alone shows a regular file to be unchanged. It does not for those of submodules. */
+  isCommitted(name: string): boolean;
 }
 
 const [folderMode, linkMode, submoduleMode] = ["040000", "120000", "160000"];
@@ -85,7 +91,7 @@ export async function openRevision(
   if (commit === undefined) return { problem: await explainMissingRevision(git, ref, request.isMergeBase === true) };
   const differences = await findDifferences(root, commit, options, { bytes: maxTotalBytes, submodules: maxSubmodules });
   if (differences === undefined) return { problem: `git could not list the changes: try "git diff ${commit}"` };
-  const { entries, changedNames } = differences;
+  const { entries, changedNames, isCommitted } = differences;
   const folder = path.join(`${root}@${commit.slice(0, 12)}`, path.basename(root));
   const location = { folder, root, realRoot: await resolveRealPath(root).catch(() => root) };
   return {
@@ -93,6 +99,8 @@ export async function openRevision(
     commit,
     changedFiles: [...changedNames].sort().map((name) => path.join(root, name)),
     links: [...entries].flatMap(([name, { kind }]) => (kind === "link" ? path.join(root, name) : [])),
+    isCommittedFile: (file) =>
+      file.startsWith(root) && file[root.length] === path.sep && isCommitted(toSlashes(file.slice(root.length + 1))),
     isComplete: ![...entries.values()].some((entry) => entry.kind === "file" && entry.content === missingBlobCode),
     unreadableFiles: [...entries].flatMap(([name, entry]) => {
       const problem = entry.kind === "file" ? findContentProblem(entry.content) : undefined;
@@ -168,8 +176,10 @@ async function findDifferences(
 
   const entries = new Map<string, MountEntry>();
   const submoduleChanges: string[] = [];
-  for (const [name, { mode, id }] of tree) {
-    if (mode !== submoduleMode || !(await pathExists(path.join(root, name, ".git")))) continue;
+  const namesByMode = groupBy(tree.keys(), (name) => tree.get(name)?.mode);
+  for (const name of namesByMode.get(submoduleMode) ?? []) {
+    const { id = "" } = tree.get(name) ?? {};
+    if (!(await pathExists(path.join(root, name, ".git")))) continue;
     const inner = budget.submodules-- > 0 ? await findDifferences(path.join(root, name), id, options, budget) : undefined;
     if (inner === undefined) changedNames.add(name);
     else changedNames.delete(name);
@@ -177,7 +187,7 @@ async function findDifferences(
     for (const innerName of inner?.changedNames ?? []) submoduleChanges.push(`${name}/${innerName}`);
   }
 
-  const replacedNames = new Set([...tree].flatMap(([name, { mode }]) => (mode === linkMode ? name : [])));
+  const replacedNames = new Set(namesByMode.get(linkMode));
   for (const name of changedNames) for (let part = name; part !== "."; part = path.posix.dirname(part)) replacedNames.add(part);
   const blobIds = [...replacedNames].flatMap((name) => (tree.get(name)?.mode.match(/^1[02]0/) ? (tree.get(name)?.id ?? []) : []));
   const contentsById = await readBlobsWithinBudget(git, new Set(blobIds), budget);
@@ -193,21 +203,28 @@ async function findDifferences(
         content: crlfNames.has(name) && typeof content !== "string" ? withLineEnds(content, "\r\n") : content,
       });
   }
-  return { entries, changedNames: new Set([...changedNames, ...submoduleChanges]) };
+  return {
+    entries,
+    changedNames: new Set([...changedNames, ...submoduleChanges]),
+    isCommitted: (name) => tree.get(name)?.mode.startsWith("100") === true && !suspectNames.has(name),
+  };
 }
 
 async function readTree(git: LocalGit, commit: string): Promise<ReadonlyMap<string, TreeEntry> | undefined> {
   const lines = await readList(git, ["ls-tree", "-r", "-t", "-z", commit]);
-  const parseLine = (line: string): [string, TreeEntry] => {
+  if (lines === undefined) return undefined;
+  const tree = new Map<string, TreeEntry>();
+  for (const line of lines) {
     const tab = line.indexOf("\t");
-    return [line.slice(tab + 1), { mode: line.slice(0, 6), id: line.slice(line.lastIndexOf(" ", tab) + 1, tab) }];
-  };
-  return lines && new Map(lines.map(parseLine).filter(([name]) => isSafeName(name)));
+    const name = line.slice(tab + 1);
+    if (isSafeName(name)) tree.set(name, { mode: line.slice(0, 6), id: line.slice(line.lastIndexOf(" ", tab) + 1, tab) });
+  }
+  return tree;
 }
 
 /** Git's objects can hold names that lead out of the working tree, although Git refuses to check them out. */
 function isSafeName(name: string): boolean {
-  return !name.split(path.sep === "/" ? "/" : /[\\/]/).some((segment) => ["", ".", "..", ".git"].includes(segment));
+  return !/(?:^|\/)(?:\.{0,2}|\.git)(?:\/|$)/.test(toSlashes(name));
 }
 
 /** Lists the paths that may differ from the commit. Git judges by timestamps, because refreshing its index would be a write. */

@@ -1,5 +1,5 @@
 import path from "node:path";
-import { createErrorWithCode } from "../regularFile.ts";
+import { createErrorWithCode } from "../fileCalls.ts";
 
 export interface SpawnCommand {
   readonly file: string;

@@ -80,7 +80,7 @@ test("the read policy judges an unchanged file once, and a revision's link in it
   const entries = new Map<string, MountEntry>([["linked.yaml", { kind: "link", target: ".git/config" }]]);
   const isIgnored = vi.fn(async () => false);
   onTestFinished(addMount({ folder, root, realRoot: root, entries }));
-  onTestFinished(confineReads(root, isIgnored));
+  onTestFinished(confineReads({ root, isCommittedFile: () => false }, isIgnored));
 
   for (const side of [root, folder, root]) expect(await findInputRefusal(path.join(side, "same.yaml"))).toBeUndefined();
   expect(isIgnored).toHaveBeenCalledOnce();
