@@ -20,7 +20,7 @@ import {
   pathExistsSync,
   readRegularFile,
   readStream,
-  readWithoutWaiting,
+  readTextWithoutWaiting,
   statPath,
 } from "../io/files/public.ts";
 import type { InputFileText } from "../unit/types/public.ts";
@@ -36,20 +36,21 @@ const maxMegabytes = 100;
 export const maxInputBytes: number = maxMegabytes * 1024 * 1024;
 /** The number of concurrent reads, which are I/O-bound. */
 const maxConcurrentReads = 16;
-/** A text with one of these may not be UTF-8, which only `readInput` decides. */
-const suspectCharacterPattern = /[\0\ufffd]/;
 
 export interface InputReadOptions {
   readonly cwd: string;
   readonly recursive?: boolean;
   /** Set if the inputs are the files to check. Sources of other tools are then listed too, and this is called for each `vendor` folder, which is not. */
   readonly onVendorFolder?: (name: string) => void;
+  /** The subfolders that are not searched, although they hold inputs. */
+  readonly skippedFolders?: ReadonlySet<string>;
   readonly stdin: () => Promise<Uint8Array>;
 }
 
 type InputLocation = Omit<InputFileText, "text">;
 /** A file that was found in a folder has its text already, unless reading it takes time or fails. */
-type ListedInput = InputFileText | InputLocation | { readonly problem: string };
+type ListedFile = InputLocation & { readonly text?: string | undefined };
+type ListedInput = ListedFile | { readonly problem: string };
 
 /** Reads every name: a file, a folder, or `-` for stdin. A file named twice is read once. */
 export async function readInputs(pathArguments: readonly string[], readOptions: InputReadOptions): Promise<InputReadResult> {
@@ -67,16 +68,20 @@ export async function readInputs(pathArguments: readonly string[], readOptions: 
 
   const inputs: InputFileText[] = [];
   const problems: string[] = [];
-  const unreadFiles = listedFiles.filter((listed): listed is InputLocation => !("text" in listed || "problem" in listed));
+  const unreadFiles = listedFiles.filter((listed): listed is ListedFile => !("problem" in listed || hasText(listed)));
   const resultsByFile = new Map<ListedInput, ListedInput>();
   const read = async (listed: InputLocation) => ({ listed, result: await readInput(listed, readOptions) });
   for await (const { listed, result } of mapConcurrently(unreadFiles, maxConcurrentReads, read)) resultsByFile.set(listed, result);
   for (const listed of listedFiles) {
     const result = resultsByFile.get(listed) ?? listed;
     if ("problem" in result) problems.push(result.problem);
-    else if ("text" in result) inputs.push(result);
+    else if (hasText(result)) inputs.push(result);
   }
   return { inputs, problems };
+}
+
+function hasText(file: ListedFile): file is InputFileText {
+  return file.text !== undefined;
 }
 
 /** Splits `a.yaml,b.yaml` into two paths, as kubectl and Helm do, unless a file with that exact name exists. */
@@ -148,13 +153,17 @@ function readWithoutBlocking(fd: number, buffer: Buffer): number | undefined {
   }
 }
 
-async function listInputFiles(name: string, { cwd, recursive, onVendorFolder }: InputReadOptions): Promise<readonly ListedInput[]> {
+async function listInputFiles(
+  name: string,
+  { cwd, recursive, onVendorFolder, skippedFolders }: InputReadOptions,
+): Promise<readonly ListedInput[]> {
   if (name === "-") return [{ name: "<stdin>", path: undefined, isNamed: true }];
   const absolutePath = path.resolve(cwd, name);
   try {
     if (!(await statPath(absolutePath)).isDirectory()) return [{ name, path: absolutePath, isNamed: true }];
-    const files: InputLocation[] = [];
+    const files: ListedFile[] = [];
     const folders = [{ name, path: absolutePath }];
+    let hasSkipped = false;
     // Like kubectl, does not follow symlinks to folders.
     for (const folder of folders) {
       const isInNamedFolder = folder.path === absolutePath;
@@ -164,14 +173,14 @@ async function listInputFiles(name: string, { cwd, recursive, onVendorFolder }: 
         const entryPath = joinName(folder.path, entry.name);
         if (!entry.isDirectory()) {
           if (!isInputName(entry.name, folder.path, onVendorFolder !== undefined)) continue;
-          const text = entry.isFile() ? readWithoutWaiting(entryPath, maxInputBytes, true)?.text : undefined;
-          const file = { name: entryName, path: entryPath, isNamed: false, isInNamedFolder };
-          files.push(text === undefined || suspectCharacterPattern.test(text) ? file : Object.assign(file, { text }));
+          const text = entry.isFile() ? readTextWithoutWaiting(entryPath, true) : undefined;
+          files.push({ name: entryName, path: entryPath, isNamed: false, isInNamedFolder, text });
         } else if (recursive && entry.name === "vendor" && onVendorFolder !== undefined) onVendorFolder(entryName);
+        else if (skippedFolders?.has(entryPath)) hasSkipped = true;
         else if (recursive && entry.name !== ".git") folders.push({ name: entryName, path: entryPath });
       }
     }
-    if (files.length > 0) return files.sort((a, b) => (a.name < b.name ? -1 : 1));
+    if (files.length > 0 || hasSkipped) return files.sort((a, b) => (a.name < b.name ? -1 : 1));
     const hint = recursive ? "" : "; add -R to include subfolders";
     return [{ problem: describeUnreadable(name, `no ${manifestExtensions.join(", ")} file in this folder${hint}`) }];
   } catch (error) {

@@ -54,9 +54,11 @@ async function changedOverlayRows(bench: Bench): Promise<readonly Row[]> {
   bench.write(monorepoFiles("overlays", 2000));
   await commitAll(bench, "overlays");
   await bench.time("overlays", ["sh", "-c", 'echo "  paused: true" | tee -a apps/app7/prod/size.yaml'], /paused/);
-  const changed = await check(/: 6 to create/, "--changed-since", "HEAD");
+  const changedTimes: number[] = [];
+  for (let run = 0; run < 5; run++) changedTimes.push((await check(/: 6 to create/, "--changed-since", "HEAD")).cpuMs);
   const whole = await check(/12000 to create/);
-  return [ratioRow("one changed overlay / all 2,000", changed.cpuMs, whole.cpuMs, 0.05)];
+  const row = ratioRow("one changed overlay / all 2,000", percentile(changedTimes, 0.5), whole.cpuMs, 0.05);
+  return [{ ...row, figures: { ...row.figures, samples: changedTimes.join(" ") } }];
 }
 
 async function unaffectedCommitRows(bench: Bench): Promise<readonly Row[]> {

@@ -41,6 +41,7 @@ export function openServiceWorkspaces(options: WorkspaceOptions): ServiceWorkspa
       disk: {
         ...disk,
         roots: roots.map(toRevisionPath),
+        ...(disk.unindexedFolders && { unindexedFolders: new Set([...disk.unindexedFolders].map(toRevisionPath)) }),
         ...(disk.repositoryRoots && { repositoryRoots: repositoryRoots.map(toRevisionPath) }),
       },
       catalog: { ...catalog, env: { ...env, PATH: removeWorkspaceFromPath(repositoryRoots, env) } },

@@ -3,30 +3,22 @@
  * and so does a base revision for each file that the change leaves alone.
  */
 import type { Dirent, Stats } from "node:fs";
-import { decodeText } from "./textEncoding.ts";
 
 export interface DiskMemo {
   /** Undefined for a missing path. Symbolic links are not followed. */
   readonly stats: Map<string, Stats | undefined>;
   readonly listings: Map<string, readonly Dirent[]>;
-  /** Only files in a folder that was listed are kept, which rules out temporary files and those that a link leads to. */
-  readonly files: Map<string, FileContent>;
-  remainingBytes: number;
+  /** The texts of small regular files in folders that were listed, which rules out temporary files and those that a link leads to. */
+  readonly texts: Map<string, string>;
+  remainingLength: number;
 }
 
-export interface FileContent {
-  readonly stats: Stats;
-  readonly bytes: Buffer;
-  /** The bytes as `decodeText` reads them. */
-  readonly text: string;
-}
-
-const maxContentBytes = 32 * 1024 * 1024;
+const maxTotalLength = 32 * 1024 * 1024;
 let current: { readonly memo: DiskMemo; readonly changingFolder: string } | undefined;
 
 /** Takes the disk as unchanging, except below `changingFolder`, and returns the function that ends this. */
 export function rememberDiskReads(changingFolder: string): () => void {
-  current = { changingFolder, memo: { stats: new Map(), listings: new Map(), files: new Map(), remainingBytes: maxContentBytes } };
+  current = { changingFolder, memo: { stats: new Map(), listings: new Map(), texts: new Map(), remainingLength: maxTotalLength } };
   return () => {
     current = undefined;
   };
@@ -39,15 +31,13 @@ export function findDiskMemo(file: string): DiskMemo | undefined {
     : current.memo;
 }
 
-export function findRememberedFile(file: string): FileContent | undefined {
-  return current?.memo.files.get(file);
+export function findRememberedText(file: string): string | undefined {
+  return current?.memo.texts.get(file);
 }
 
-export function rememberFile(file: string, stats: Stats, bytes: Buffer): FileContent {
-  const [memo, content] = [findDiskMemo(file), { stats, bytes, text: decodeText(bytes) }];
-  if (memo !== undefined && bytes.length <= memo.remainingBytes) {
-    memo.files.set(file, content);
-    memo.remainingBytes -= bytes.length;
-  }
-  return content;
+export function rememberText(file: string, text: string): void {
+  const memo = findDiskMemo(file);
+  if (memo === undefined || text.length > memo.remainingLength) return;
+  memo.texts.set(file, text);
+  memo.remainingLength -= text.length;
 }

@@ -5,6 +5,10 @@ import { promisify } from "node:util";
 const [fstat, read, close] = [promisify(fs.fstat), promisify(fs.read), promisify(fs.close)];
 /** Without O_NONBLOCK, opening a FIFO waits for a writer. Windows has neither FIFOs nor the flag. */
 const openFlags = fs.constants.O_RDONLY | (fs.constants.O_NONBLOCK ?? 0);
+export const maxSyncReadBytes: number = 256 * 1024;
+let sharedBuffer: Buffer | undefined;
+/** The signs of binary data, another encoding or a byte order mark. */
+const unusualCharacterPattern = /[\0\ufffd\ufeff]/;
 
 /** Reads at most the size that the file had when it was opened. */
 export async function readFileAsync(file: string, maxBytes: number): Promise<Buffer> {
@@ -23,20 +27,41 @@ export async function readFileAsync(file: string, maxBytes: number): Promise<Buf
 }
 
 /** Like `readFileAsync`. */
-export function readFileSync(file: string, maxBytes: number): { readonly stats: Stats; readonly bytes: Buffer } {
+export function readFileSync(file: string, maxBytes: number): Buffer {
   const descriptor = fs.openSync(file, openFlags);
   try {
-    const stats = fs.fstatSync(descriptor);
-    const bytes = allocateFor(stats, maxBytes);
-    for (let length = 0; length < bytes.length; ) {
-      const bytesRead = fs.readSync(descriptor, bytes, length, bytes.length - length, length);
-      if (bytesRead === 0) return { stats, bytes: bytes.subarray(0, length) };
-      length += bytesRead;
-    }
-    return { stats, bytes };
+    const bytes = allocateFor(fs.fstatSync(descriptor), maxBytes);
+    return bytes.subarray(0, fillSync(descriptor, bytes));
   } finally {
     fs.closeSync(descriptor);
   }
+}
+
+/** Reads a file that is known to be regular. Undefined unless it is small, readable, and UTF-8 that encodes to the same bytes again. */
+export function readSmallTextSync(file: string): string | undefined {
+  let descriptor: number | undefined;
+  try {
+    descriptor = fs.openSync(file, openFlags);
+    sharedBuffer ??= Buffer.allocUnsafe(maxSyncReadBytes);
+    const length = fillSync(descriptor, sharedBuffer);
+    const text = length < sharedBuffer.length ? sharedBuffer.toString("utf8", 0, length) : undefined;
+    return text === undefined || unusualCharacterPattern.test(text) ? undefined : text;
+  } catch {
+    return undefined;
+  } finally {
+    if (descriptor !== undefined) fs.closeSync(descriptor);
+  }
+}
+
+/** Reads until the buffer is full or the file ends, and returns the number of bytes. */
+function fillSync(descriptor: number, bytes: Buffer): number {
+  let length = 0;
+  while (length < bytes.length) {
+    const bytesRead = fs.readSync(descriptor, bytes, length, bytes.length - length, length);
+    if (bytesRead === 0) break;
+    length += bytesRead;
+  }
+  return length;
 }
 
 function allocateFor(stats: Stats, maxBytes: number): Buffer {

@@ -14,7 +14,7 @@ import {
   type UnreadableFileHandler,
 } from "./regularFile.ts";
 
-const skippedFolders: ReadonlySet<string> = new Set([".git", "node_modules"]);
+const skippedFolderNames: ReadonlySet<string> = new Set([".git", "node_modules"]);
 const maxDirectoryEntries = 200_000;
 
 export interface GlobScope {
@@ -23,6 +23,8 @@ export interface GlobScope {
   readonly roots: readonly string[];
   /** See `findGlobProblem`. */
   readonly allowedRoots: readonly string[] | undefined;
+  /** The folders that a search does not enter. */
+  readonly skippedFolders?: ReadonlySet<string> | undefined;
 }
 
 /** Returns the absolute paths of the files that match the globs, sorted. */
@@ -48,7 +50,7 @@ export function matchesAnyGlob(file: string, scope: GlobScope): boolean {
 /** Whether `findMatchingFiles` would return this file if it existed. */
 export function isInSearchScope(file: string, scope: GlobScope): boolean {
   const folders = toSlashes(path.dirname(getDisplayName(file, scope.roots))).split("/");
-  return !folders.some((name) => skippedFolders.has(name)) && matchesAnyGlob(file, scope);
+  return !folders.some((name) => skippedFolderNames.has(name)) && matchesAnyGlob(file, scope);
 }
 
 /**
@@ -77,7 +79,11 @@ function resolveGlob(glob: string, roots: readonly string[]): readonly string[] 
   );
 }
 
-async function walkGlob(glob: string, { allowedRoots }: GlobScope, onUnread: UnreadableFileHandler): Promise<readonly string[]> {
+async function walkGlob(
+  glob: string,
+  { allowedRoots, skippedFolders }: GlobScope,
+  onUnread: UnreadableFileHandler,
+): Promise<readonly string[]> {
   const pattern = parseGlob(glob);
   const files: string[] = [];
   const pendingFolders = [getGlobBaseFolder(glob)];
@@ -98,7 +104,7 @@ async function walkGlob(glob: string, { allowedRoots }: GlobScope, onUnread: Unr
       entryCount++;
       const entryPath = prefix + entry.name;
       if (entry.isDirectory()) {
-        if (!skippedFolders.has(entry.name)) pendingFolders.push(entryPath);
+        if (!skippedFolderNames.has(entry.name) && !skippedFolders?.has(toAbsolutePath(entryPath))) pendingFolders.push(entryPath);
       } else if (pattern.test(entryPath)) files.push(toAbsolutePath(entryPath));
     }
   }
@@ -161,8 +167,12 @@ export function findRepositoryRoot(folder: string): string | undefined {
 
 /** Like `findRepositoryRoot`, for many folders. Their common ancestors are looked at once. */
 export function createRepositoryRootFinder(): typeof findRepositoryRoot {
-  const flagsByFolder = new Map<string, boolean>();
-  const isRoot = (folder: string): boolean =>
-    getOrCompute(flagsByFolder, folder, () => listPossiblePaths(folder, [".git"]).some(pathExistsSync));
-  return (folder) => listFolderAndAncestors(folder).find(isRoot);
+  const rootsByFolder = new Map<string, { readonly root: string | undefined }>();
+  const findRoot: typeof findRepositoryRoot = (folder) =>
+    getOrCompute(rootsByFolder, folder, () => {
+      if (listPossiblePaths(folder, [".git"]).some(pathExistsSync)) return { root: folder };
+      const parent = path.dirname(folder);
+      return { root: parent === folder ? undefined : findRoot(parent) };
+    }).root;
+  return findRoot;
 }

@@ -11,7 +11,8 @@ import {
   isKnownToBeMissing,
   limitExceededCode,
   readTextFile,
-  readWithoutWaiting,
+  readTextWithoutWaiting,
+  statFileWithoutWaiting,
   statRegularFile,
   type UnreadableFileHandler,
 } from "./regularFile.ts";
@@ -103,9 +104,12 @@ export function createParsedFileCache<T>({
   /** Does the work of `readAndParse` for an ordinary small file of the command line. Undefined for any other. */
   function parseWithoutWaiting(file: string, byteLimit: number): ParsedFile<T> | undefined {
     if (!allowsBlocking() || getUnsavedText?.(file) !== undefined || (!isKnownToBeAllowed(file) && isConfined(file))) return undefined;
-    const content = readWithoutWaiting(file, byteLimit);
+    const stats = statFileWithoutWaiting(file);
+    if (stats === undefined || stats.size > byteLimit) return undefined;
+    const knownParse = findKnownParse(file, stats);
+    const text = knownParse === undefined ? readTextWithoutWaiting(file, true) : undefined;
     try {
-      return content && (findKnownParse(file, content.stats) ?? parseSavedFile(file, content.stats, content.text));
+      return text === undefined ? knownParse : parseSavedFile(file, stats, text);
     } catch {
       return undefined;
     }

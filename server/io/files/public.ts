@@ -49,7 +49,8 @@ export {
   searchObjectNames,
 } from "./index/indexedFile.ts";
 export type { InnerOverlay } from "./index/innerOverlays.ts";
-export { kustomizationNames } from "./index/kustomization.ts";
+export { kustomizationNames, listKustomizationReferences } from "./index/kustomization.ts";
+export { findNearestFolder, type KustomizeFolder, scanKustomizeFolders } from "./index/kustomizeFolders.ts";
 export { expandableClassKind, generatedSourceKind } from "./index/providedNames.ts";
 export { listDeclaredPaths, type RepositoryIndex } from "./index/repositoryIndex.ts";
 export type { UnindexedPath } from "./index/unindexedPaths.ts";
@@ -83,7 +84,7 @@ export {
   pathExistsSync,
   readRegularFile,
   readTextFile,
-  readWithoutWaiting,
+  readTextWithoutWaiting,
   resolveRealPath,
   statPath,
 } from "./regularFile.ts";

@@ -11,7 +11,6 @@ import { readlink } from "node:fs/promises";
 import path from "node:path";
 import { findRepositoryRoot, isWithin, listFolderAndAncestors, toSlashes } from "./findFiles.ts";
 import type { IsIgnored } from "./git/ignoredFiles.ts";
-import type { Revision } from "./git/revision.ts";
 import { findMountedPath, findUnchangedDiskPath, findWorkingTree } from "./mounts.ts";
 import { toRelativePath } from "./paths.ts";
 import { findStats, getErrorCode, resolveRealPath, withDiskTimeout } from "./regularFile.ts";
@@ -51,10 +50,14 @@ export interface ReadRefusal {
   readonly effect: "fails" | "lacks" | undefined;
 }
 
-interface Confinement {
+/** The part of a `Revision` that the policy needs. */
+interface ConfinedRepository {
   readonly root: string;
+  isCommittedFile(file: string): boolean;
+}
+
+interface Confinement extends ConfinedRepository {
   readonly isIgnored: IsIgnored;
-  readonly isCommittedFile: Revision["isCommittedFile"];
   /** The paths in the working tree that are not ignored and pass through no link. Both revisions ask about each of them several times. */
   readonly plainPaths: Set<string>;
 }
@@ -65,7 +68,7 @@ const maxDanglingLinks = 8;
 let confinements: readonly Confinement[] = [];
 
 /** Confines all reads in a repository and its revisions, and returns the function that ends this. */
-export function confineReads({ root, isCommittedFile }: Pick<Revision, "root" | "isCommittedFile">, isIgnored: IsIgnored): () => void {
+export function confineReads({ root, isCommittedFile }: ConfinedRepository, isIgnored: IsIgnored): () => void {
   const confinement = { root, isIgnored, isCommittedFile, plainPaths: new Set<string>() };
   confinements = [confinement, ...confinements];
   return () => {

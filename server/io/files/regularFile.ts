@@ -9,8 +9,8 @@ import { readdir, realpath } from "node:fs/promises";
 import path from "node:path";
 import { promisify } from "node:util";
 import { memoize } from "../../../shared/fieldpath/collections.ts";
-import { type FileContent, findDiskMemo, findRememberedFile, rememberFile } from "./diskMemo.ts";
-import { createErrorWithCode, readFileAsync, readFileSync } from "./fileCalls.ts";
+import { findDiskMemo, findRememberedText, rememberText } from "./diskMemo.ts";
+import { createErrorWithCode, maxSyncReadBytes, readFileAsync, readFileSync, readSmallTextSync } from "./fileCalls.ts";
 import { findMountedPath, findUnchangedDiskPath, type MountedPath, toMountPath } from "./mounts.ts";
 import { joinName, toAbsolutePath } from "./paths.ts";
 import { decodeText } from "./textEncoding.ts";
@@ -27,7 +27,6 @@ const maxHungDiskCalls = 2;
 let hungCallCount = 0;
 /** The folders that were listed without a timeout. Undefined until `allowBlockingReads` is called. */
 let responsiveFolders: Set<string> | undefined;
-const maxSyncReadBytes = 256 * 1024;
 
 /**
  * Enables synchronous reads of small files, once the disk has responded in time for the file or its folder. For the CLI, where blocking
@@ -46,8 +45,6 @@ export function allowsBlocking(): boolean {
  * may hang, or the path is a symlink, which may point to another disk.
  */
 function statWithoutWaiting(file: string): Stats | undefined | "unknown" {
-  const rememberedFile = findRememberedFile(file);
-  if (rememberedFile !== undefined) return rememberedFile.stats;
   if (responsiveFolders?.has(path.dirname(file)) !== true) return "unknown";
   const knownStats = findDiskMemo(file)?.stats;
   const stats = knownStats?.has(file) ? knownStats.get(file) : fs.lstatSync(file, { throwIfNoEntry: false });
@@ -109,8 +106,11 @@ async function listDiskFolder(folder: string): Promise<readonly Dirent[]> {
 /** A subfolder answers as its parent has, unless another disk is mounted there. */
 function isOnDiskOfParent(folder: string): boolean {
   try {
-    const [stats, parentStats] = [statWithoutWaiting(folder), statWithoutWaiting(path.dirname(folder))];
-    return typeof stats === "object" && typeof parentStats === "object" && stats.dev === parentStats.dev;
+    const stats = statWithoutWaiting(folder);
+    if (typeof stats !== "object") return false;
+    // The parent has answered, even if the folder around it was never listed.
+    const parentStats = statWithoutWaiting(path.dirname(folder));
+    return stats.dev === (parentStats === "unknown" ? fs.statSync(path.dirname(folder)) : parentStats)?.dev;
   } catch {
     return false;
   }
@@ -228,30 +228,37 @@ export async function readRegularFile(file: string, maxBytes: number, knownStats
     return entry.content;
   }
   if (responsiveFolders === undefined || stats.size > maxSyncReadBytes) return withDiskTimeout(() => readFileAsync(diskPath, maxBytes));
-  return (readWithoutWaiting(diskPath, maxBytes) ?? readFileSync(diskPath, maxBytes)).bytes;
-}
-
-/**
- * Reads a small regular file at once, since a run reads thousands and a promise costs more than most of them. Undefined for any other path,
- * and after any error: `readRegularFile` then has the answer. `isListedAsFile`: its folder's listing has shown that it is a regular file.
- */
-export function readWithoutWaiting(file: string, maxBytes: number, isListedAsFile = false): FileContent | undefined {
-  const diskPath = responsiveFolders && findUnchangedDiskPath(file);
-  if (diskPath === undefined) return undefined;
-  const rememberedFile = findRememberedFile(diskPath);
-  if (rememberedFile !== undefined) return rememberedFile.bytes.length <= maxBytes ? rememberedFile : undefined;
-  try {
-    const stats = isListedAsFile ? undefined : (statWithoutWaiting(diskPath) ?? "unknown");
-    if (stats === "unknown" || stats?.isFile() === false) return undefined;
-    const read = readFileSync(diskPath, Math.min(maxBytes, maxSyncReadBytes));
-    return rememberFile(diskPath, stats ?? read.stats, read.bytes);
-  } catch {
-    return undefined;
-  }
+  const text = stats.size <= maxBytes ? readTextWithoutWaiting(diskPath) : undefined;
+  return text === undefined ? readFileSync(diskPath, maxBytes) : Buffer.from(text);
 }
 
 export async function readTextFile(file: string, maxBytes: number, knownStats?: FileStats): Promise<string> {
   return decodeText(await readRegularFile(file, maxBytes, knownStats));
+}
+
+/**
+ * Reads a small regular file of plain UTF-8 at once, since a run reads thousands and a promise costs more than most of them. Undefined for
+ * any other path, and after any error: `readTextFile` then has the answer. `isListedAsFile`: its folder's listing has shown a regular file.
+ */
+export function readTextWithoutWaiting(file: string, isListedAsFile = false): string | undefined {
+  const diskPath = responsiveFolders && findUnchangedDiskPath(file);
+  if (diskPath === undefined) return undefined;
+  const rememberedText = findRememberedText(diskPath);
+  if (rememberedText !== undefined || (!isListedAsFile && statFileWithoutWaiting(diskPath) === undefined)) return rememberedText;
+  const text = readSmallTextSync(diskPath);
+  if (text !== undefined) rememberText(diskPath, text);
+  return text;
+}
+
+/** Returns the stats of a regular file on disk, which a revision may share. Undefined for any other path, and if that takes waiting. */
+export function statFileWithoutWaiting(file: string): FileStats | undefined {
+  const diskPath = findUnchangedDiskPath(file);
+  try {
+    const stats = diskPath === undefined ? undefined : statWithoutWaiting(diskPath);
+    return typeof stats === "object" && stats.isFile() ? stats : undefined;
+  } catch {
+    return undefined;
+  }
 }
 
 /** Rejects if disk I/O times out. The operation keeps running, since Node can't cancel it. */

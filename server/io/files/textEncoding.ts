@@ -12,8 +12,6 @@ const decoders = new Map<string, TextDecoder>();
 export function decodeText(bytes: Uint8Array, options: { readonly fatal?: boolean } = {}): string {
   if (bytes[0] === 0 && Buffer.from(bytes.subarray(0, gitCryptHeader.length)).toString("latin1") === gitCryptHeader) return gitCryptHeader;
   const [encoding, fatal] = [detectEncoding(bytes), options.fatal === true];
-  // Without a byte order mark, a Buffer decodes itself to the same text in a fraction of the time.
-  if (encoding === "utf-8" && !fatal && bytes[0] !== 0xef && Buffer.isBuffer(bytes)) return bytes.toString();
   return getOrCompute(decoders, `${encoding} ${fatal}`, () => new TextDecoder(encoding, { fatal })).decode(bytes);
 }
 

@@ -1,7 +1,8 @@
 /** The catalog finds the apply units of a workspace and renders them. It hides the deployers and renderers from the layers above. */
+
 import type { Value } from "../../../shared/fieldpath/value.ts";
 import type { ListableCustomResource } from "../../io/cluster/ports.ts";
-import type { WorkspaceFiles } from "../../io/files/public.ts";
+import type { ApplyDeclaration, WorkspaceFiles } from "../../io/files/public.ts";
 import type { ApplyUnit } from "../deployers/applyUnit.ts";
 import type { RenderContext } from "../render/renderer.ts";
 import type { KeptParents } from "./keptParents.ts";
@@ -36,6 +37,8 @@ export interface UnitCatalog {
   findUnitsUsing(file: string): readonly ApplyUnit[];
   /** Like `findUnitsUsing`, but ignores the choice of overlay. */
   findAllUnitsUsing(file: string): readonly ApplyUnit[];
+  /** Returns one unit for each build of the declaring object. */
+  findUnitsOfDeclaration(declaration: ApplyDeclaration): readonly ApplyUnit[];
   /** The units of all Flux and Argo CD objects that are written in the repository. */
   listDeployedUnits(): readonly ApplyUnit[];
   findDeployedUnitsNamed(name: string): readonly ApplyUnit[];

@@ -16,10 +16,8 @@ export interface OverlayChoice {
   readonly only?: string | undefined;
 }
 
-export interface UnitFinder extends Pick<UnitCatalog, "findUnitsUsing" | "findAllUnitsUsing"> {
+export interface UnitFinder extends Pick<UnitCatalog, "findUnitsUsing" | "findAllUnitsUsing" | "findUnitsOfDeclaration"> {
   findReleasesUsing(file: string): readonly ApplyUnit[];
-  /** Returns one unit for each build of the declaring object. */
-  findUnitsOfDeclaration(declaration: ApplyDeclaration): readonly ApplyUnit[];
   /** Like `findUnitsOfDeclaration`, for a declaration in an unsaved text. */
   findUnitsOfEditedDeclaration(declaration: ApplyDeclaration): readonly ApplyUnit[];
   /** Returns the indexed declaration, as written in its file, that a rendered or edited declaration comes from. */

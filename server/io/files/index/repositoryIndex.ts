@@ -63,6 +63,7 @@ export interface RepositoryIndexOptions {
   readonly initialRoots?: readonly string[] | undefined;
   readonly onUnread: UnreadableFileHandler;
   readonly getUnsavedText?: GetUnsavedText;
+  readonly skippedFolders?: ReadonlySet<string> | undefined;
 }
 
 /** The file limit exceeds the largest bundles of CRDs, which repositories often hold and which must not count as gaps. */
@@ -81,6 +82,7 @@ export function createRepositoryIndex({
   initialRoots = [],
   onUnread,
   getUnsavedText,
+  skippedFolders,
 }: RepositoryIndexOptions): RepositoryIndex {
   const parsedFiles = createParsedFileCache({
     parse: (text, file) => indexFile(text, file, getDeclarationReaders()),
@@ -171,7 +173,7 @@ export function createRepositoryIndex({
     ...kustomizations,
     async refresh(roots, allowedRoots, changedFiles) {
       const hasChanged = await parsedFiles.refreshByGlobs(
-        { globs: ["**/*.{yaml,yml,gotmpl}"], roots, allowedRoots },
+        { globs: ["**/*.{yaml,yml,gotmpl}"], roots, allowedRoots, skippedFolders },
         maxFiles,
         changedFiles,
       );
