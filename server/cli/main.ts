@@ -7,6 +7,7 @@ import type { Impersonation } from "../io/cluster/config/impersonation.ts";
 import type { Cluster } from "../io/cluster/ports.ts";
 import { allowBlockingReads, readStream } from "../io/files/public.ts";
 import { cleanUpOnSignals } from "../io/process/exitHandlers.ts";
+import { delayOptimizingCompiler } from "./compilerFlags.ts";
 import { failWith } from "./exitCode.ts";
 import { limitHeapGrowth, limitHeapOfLongRun } from "./heapLimits.ts";
 import { describeUnreadable, maxInputBytes, noSuchFileMessage } from "./inputs.ts";
@@ -16,6 +17,7 @@ import { printLine } from "./printable.ts";
 import { runCommandLine } from "./run.ts";
 
 limitHeapOfLongRun();
+delayOptimizingCompiler();
 cleanUpOnSignals();
 allowBlockingReads();
 
