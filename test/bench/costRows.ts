@@ -66,7 +66,10 @@ async function unaffectedCommitRows(bench: Bench): Promise<readonly Row[]> {
     bench.time("argo", [...cli, "check", "-f", "platform", "-R", ...flags], expected);
   bench.write(within("argo", createArgoRepository(40)));
   await commitAll(bench, "argo");
-  bench.write({ "argo/platform/notes/service7/design.md": "# Another design\n" });
+  bench.write({
+    "argo/platform/notes/service7/design.md": "# Another design\n",
+    "argo/platform/notes/service7/.status.yaml": "state: done\n",
+  });
   const changed = await check(/^0 objects/, "--changed-since", "HEAD");
   const whole = await check(/80 to create/);
   return [ratioRow("a commit that affects no unit of an ApplicationSet / a whole check", changed.cpuMs, whole.cpuMs, 0.15)];

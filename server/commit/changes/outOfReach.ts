@@ -1,12 +1,15 @@
 /**
- * Recognizes a change of only documents and CI workflows that no unit can read. Finding a repository's units can take dozens of runs of
- * Helm on each side, so this is decided from the head's indexes and texts alone. In doubt, the revisions are compared as usual.
+ * Recognizes a change of only documents, CI workflows and other tools' hidden files that no unit can read. Finding a repository's units can
+ * take dozens of runs of Helm on each side, so this is decided from the head's indexes and texts alone. In doubt, the revisions are compared as usual.
  */
+
 import path from "node:path";
 import { couldBeManifest } from "../../../shared/manifest/couldBeManifest.ts";
+import { isLockedByGitCrypt } from "../../../shared/manifest/gitCrypt.ts";
 import {
   findStats,
   hasDocumentationName,
+  hasHiddenInputName,
   isWithin,
   kustomizationNames,
   listFolderAndAncestors,
@@ -16,25 +19,35 @@ import {
   readTextFile,
   toMountPath,
 } from "../../io/files/public.ts";
-import { getRepositoryRelativeName } from "../../repository/deployers/public.ts";
+import { getRepositoryRelativeName, unitDiscoveries } from "../../repository/deployers/public.ts";
 import type { InputFileText } from "../../unit/types/public.ts";
 import type { UnitTree } from "../selection/unitTree.ts";
 import { createTextLoader } from "./changedInputs.ts";
 
 const documentPattern = /\.(?:md|markdown|rst|adoc)$/i;
 const workflowPattern = /^\.github\/workflows\/[^/]+\.ya?ml$/;
+/** Any other name may be put together by a template, as that of a values file often is. */
+const hiddenFilePattern = /(?:^|\/)\.[^/]+\.ya?ml$/;
 /** The keys with which an Application or a HelmRelease names a file of any type. */
 const fileReferencePattern = /fileParameters|valueFiles|valuesFiles?/;
 /** A plugin of Argo CD may read anything in its folder. Its key holds a map. */
 const pluginPattern = /\bplugin["']?:[ \t]{0,99}[{&*#\r\n]/;
+const maxChangedFiles = 1_000;
 const maxWorkflowBytes = 1024 * 1024;
 
 export async function isOutOfReach(head: UnitTree, revision: Revision, inputs: readonly InputFileText[]): Promise<boolean> {
   const { root, changedFiles, links } = revision;
   const getName = (file: string): string => getRepositoryRelativeName(file, [root]);
-  const isUnrelated = (name: string): boolean => documentPattern.test(name) || hasDocumentationName(name) || workflowPattern.test(name);
+  const isUnrelated = (name: string): boolean =>
+    documentPattern.test(name) || hasDocumentationName(name) || workflowPattern.test(name) || isHiddenFileOfOtherTool(name);
   // A link can give a file another name and place. Piped input differs from the base whatever Git says.
-  if (changedFiles.length === 0 || links.length > 0 || !changedFiles.map(getName).every(isUnrelated)) return false;
+  if (
+    changedFiles.length === 0 ||
+    changedFiles.length > maxChangedFiles ||
+    links.length > 0 ||
+    !changedFiles.map(getName).every(isUnrelated)
+  )
+    return false;
   const changed = new Set(changedFiles);
   if (inputs.some(({ path: file, isNamed }) => file === undefined || (isNamed && changed.has(file)))) return false;
   for (const file of changedFiles) if (await isReadByItsPlace(file, revision)) return false;
@@ -46,11 +59,17 @@ export async function isOutOfReach(head: UnitTree, revision: Revision, inputs: r
   if (hasHelmfile || head.files.findFirstUnindexedPath() !== undefined) return false;
   const names = [...new Set(changedFiles.map((file) => path.basename(file)))];
   const mayServePlugin = changedFiles.some((file) => !hasDocumentationName(getName(file)));
+  const hiddenNames = changedFiles.map(getName).filter(isHiddenFileOfOtherTool);
   for (const [file, text] of await createTextLoader({ head, revision })()) {
     const namesFiles = [...kustomizationNames, projectConfigName].includes(path.basename(file)) || fileReferencePattern.test(text);
     if ((namesFiles && names.some((name) => text.includes(name))) || (mayServePlugin && pluginPattern.test(text))) return false;
+    if (hiddenNames.some((name) => unitDiscoveries.some((discovery) => discovery.mayComeAcross?.(text, name)))) return false;
   }
   return changedFiles.every((file) => index.listIncludingFolders(file).length === 0);
+}
+
+function isHiddenFileOfOtherTool(name: string): boolean {
+  return hiddenFilePattern.test(name) && !name.endsWith(projectConfigName) && !hasHiddenInputName(path.posix.basename(name));
 }
 
 /** Whether a path is a folder, holds a manifest, or lies in a chart, whose templates can read all of its files. */
@@ -59,7 +78,7 @@ async function isReadByItsPlace(file: string, revision: Revision): Promise<boole
     const stats = await findStats(side);
     if (stats?.isFile() === false) return true;
     const text = stats && /\.ya?ml$/.test(file) ? await readTextFile(side, maxWorkflowBytes).catch(() => undefined) : "";
-    if (text === undefined || couldBeManifest(text)) return true;
+    if (text === undefined || couldBeManifest(text) || isLockedByGitCrypt(text)) return true;
   }
   const folders = listFolderAndAncestors(path.dirname(file)).filter((folder) => isWithin(folder, revision.root));
   return (await Promise.all(folders.map((folder) => pathExists(path.join(folder, "Chart.yaml"))))).includes(true);

@@ -30,6 +30,11 @@ export function hasDocumentationName(name: string): boolean {
   return documentationPattern.test(name) && !name.split("/").includes("templates");
 }
 
+/** Whether a file whose name starts with a dot is meant for a deployer. */
+export function hasHiddenInputName(fileName: string): boolean {
+  return /^\.argocd-source|values/i.test(fileName);
+}
+
 /** `text` is undefined if the file cannot be read. */
 export function couldBeDeploymentInput(name: string, text: string | undefined): boolean {
   if (!hasDeploymentInputName(name)) return false;
@@ -38,7 +43,7 @@ export function couldBeDeploymentInput(name: string, text: string | undefined): 
   const fileName = folders.pop() ?? "";
   if (!/^[ \t]*(?!---)[^\s#]/m.test(text)) return false;
   if (fileName.includes("values") || isLockedByGitCrypt(text)) return true;
-  if (fileName.startsWith(".")) return fileName.startsWith(".argocd-source");
+  if (fileName.startsWith(".")) return hasHiddenInputName(fileName);
   if (fileName.endsWith(".json") || folders.some((folder) => otherToolFolderPattern.test(folder))) return false;
   if (/^(?:kustomization|chart)(?:\.ya?ml)?$/.test(fileName)) return true;
   // What has a kind and is no manifest configures a local tool, unless that tool is kustomize.

@@ -12,6 +12,8 @@ import type { ReleaseRequest } from "./applyUnit.ts";
 export interface UnitDiscovery extends ApplyDeclarationReader {
   /** Whether a file of this name can change any unit below its folder, although none refers to it. */
   isSettingsFile?(name: string): boolean;
+  /** Whether an object in a text, which may be a template, could read a YAML file that is no manifest without naming it. */
+  mayComeAcross?(text: string, repositoryRelativeName: string): boolean;
   /** Whether `render` takes this declaration. */
   canRender(declaration: ApplyDeclaration): boolean;
   /** Renders a declared unit. `object` is the declaring object after its own build. Throws `RenderError` if it cannot be rendered. */

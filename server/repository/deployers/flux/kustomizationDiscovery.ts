@@ -25,6 +25,8 @@ export const kustomizationDiscovery: UnitDiscovery = {
   needsBuild: (text) =>
     /path["']?: ?["']?\/spec\/(?:path|components)\b/.test(text) || (/ apiVersion: kustomize\.toolkit/.test(text) && / {6}path:/.test(text)),
   isSettingsFile: (name) => name === ".sourceignore",
+  // Without a kustomization, Flux takes every YAML file below its folder for a manifest.
+  mayComeAcross: mentionsFlux,
   canRender: ({ value }) => isKustomization(value),
 
   async readDeclaredApplies(value, _file, repository) {

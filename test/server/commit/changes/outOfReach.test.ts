@@ -1,4 +1,4 @@
-/** A change of documents or workflows ends before any unit is looked for, unless one could read them. */
+/** A change of documents, workflows or hidden files ends before any unit is looked for, unless one could read them. */
 import { symlinkSync } from "node:fs";
 import path from "node:path";
 import { afterEach, expect, test, vi } from "vitest";
@@ -33,12 +33,31 @@ async function review(tree: Tree, change: Tree, flags = "--changed-since HEAD", 
 }
 
 const notes = { "web/notes.md": "new\n" };
+const status = { "notes/web/.status.yaml": "state: done\n" };
+const generatorWith = (list: string): Tree => ({
+  "boot/Chart.yaml": "apiVersion: v2\nname: boot\nversion: 1.0.0\n",
+  "boot/templates/set.yaml": `apiVersion: argoproj.io/v1alpha1
+kind: ApplicationSet
+metadata: {name: all}
+spec:
+  generators:
+    - git:
+        repoURL: https://example.org/fleet.git
+        ${list.replaceAll("\n", "\n        ")}
+  template:
+    spec:
+      source:
+        path: '{{ "{{path}}" }}'
+`,
+});
 const workflow = ".github/workflows/ci.yml";
 
 test.for<[string, Tree, Tree]>([
   ["a document beside manifests", applicationWith(""), notes],
   ["a workflow", {}, { [workflow]: "on: push\n" }],
   ["a document that a script mentions", { "web/script.yaml": configMap("script", "{run: cat notes.md}") }, notes],
+  ["a hidden file of another tool", applicationWith(""), status],
+  ["a hidden file beside the folders of a generator", generatorWith("directories:\n- path: apps/*\n- path: 'teams/*/apps'"), status],
   ["a README in the folder of a plugin", applicationWith("plugin: {name: make}"), { "web/README.md": "# Web\n" }],
 ])("%s needs no comparison", async ([, tree, change]) => {
   expect(await review(tree, change)).toMatchObject({ isCompared: false, code: 0, stderr: expect.stringContaining("affect 0 apply units") });
@@ -52,6 +71,23 @@ test.for<[string, Tree, Tree]>([
   ["a document in a chart", { "web/Chart.yaml": "apiVersion: v2\nname: web\nversion: 1.0.0\n" }, notes],
   ["a file parameter", applicationWith("helm: {fileParameters: [{name: notes, path: notes.md}]}"), notes],
   ["a document in the folder of a plugin", applicationWith("plugin: {name: make}"), notes],
+  ["a hidden manifest", {}, { "web/.settings.yaml": configMap("hidden") }],
+  ["a hidden file of overrides", applicationWith(""), { "web/.argocd-source.yaml": "kustomize: {namePrefix: a-}\n" }],
+  ["a hidden values file", applicationWith("helm: {valueFiles: [../notes/web/.status.yaml]}"), status],
+  ["a hidden file that a pattern of values files matches", applicationWith("helm: {valueFiles: ['../notes/web/*.yaml']}"), status],
+  ["a hidden file beside Flux", { "flux.yaml": deployerObject("Kustomization", "all", "path: ./notes") }, status],
+  [
+    "a hidden file in a folder of a generator",
+    generatorWith("directories:\n  - path: apps/*\n  - exclude: false\n    path: notes/*"),
+    status,
+  ],
+  ["a hidden file that a generator reads", generatorWith("files: [{path: '**/*.yaml'}]"), status],
+  ["a hidden file beside a templated pattern", generatorWith("directories:\n- path: {{ .Values.folders }}"), status],
+  [
+    "a hidden file beside templated patterns",
+    generatorWith("directories:\n- path: apps/*\n{{- toYaml .Values.more | nindent 8 }}"),
+    status,
+  ],
   ["a document beside a helmfile", { "helmfile.yaml": "releases:\n  - {name: web, chart: ./chart}\n" }, notes],
 ])("%s is compared", async ([, tree, change]) => {
   expect((await review(tree, change)).isCompared).toBe(true);
