@@ -20,10 +20,11 @@ export async function findGroupsToLeaveOut(options: CheckOptions, cwd: string, r
   return opened === undefined || "problem" in opened ? [] : findSeparateGroups(opened.revision, namedPaths, minLeftOutFolders);
 }
 
-/** Lists the inputs that a search of all folders would have found besides. */
-export function listLeftOutInputs(groups: readonly FolderGroup[], options: CheckOptions, cwd: string): readonly string[] {
+/** Counts the inputs that a search of all folders would have found besides. */
+export function countLeftOutInputs(groups: readonly FolderGroup[], options: CheckOptions, cwd: string): number {
   const namedPaths = groups.length === 0 ? [] : listNamedPaths(options, cwd);
-  return groups.flat().flatMap((folder) => (namedPaths.some((named) => isWithin(folder.path, named)) ? folder.inputFiles : []));
+  const folders = groups.flat().filter((folder) => namedPaths.some((named) => isWithin(folder.path, named)));
+  return folders.reduce((sum, { inputCount }) => sum + inputCount, 0);
 }
 
 function listNamedPaths({ inputs }: CheckOptions, cwd: string): readonly string[] {

@@ -18,7 +18,7 @@ import { describeSimulation, mergeSubmoduleRoots, openBase } from "./baseInputs.
 import { type BaseRevisions, createBaseRevisions } from "./baseRevisions.ts";
 import { correctGuessedRelease, hintIfReleaseNotInCluster } from "./chart.ts";
 import { describePartlyUnreadable, describeUnreadable, type InputReadResult, readCrdFiles, readInputs } from "./inputs.ts";
-import { findGroupsToLeaveOut, listLeftOutInputs } from "./leftOutInputs.ts";
+import { countLeftOutInputs, findGroupsToLeaveOut } from "./leftOutInputs.ts";
 import type { CliEnvironment, PlanRun } from "./model.ts";
 import { listStderrNotes } from "./notes.ts";
 import { printLine } from "./printable.ts";
@@ -115,7 +115,7 @@ async function planWithRevisions(
     printLine(environment.stderr, line);
   };
   const readOptions = { ...environment, recursive: options.recursive };
-  const leftOutGroups = await findGroupsToLeaveOut(options, cwd, revisions);
+  let leftOutGroups = await findGroupsToLeaveOut(options, cwd, revisions);
   const skippedFolders = listGroupFolders(leftOutGroups);
   const subject = await readCheckInputs(options, environment, skippedFolders);
   const crds = await readCrdFiles(options.crds, readOptions);
@@ -180,7 +180,8 @@ async function planWithRevisions(
     const found = await screenInputs(await searchInputsAgain(options, environment, listGroupFolders(groups)));
     const moreInputs = found.inputs.filter(({ text }) => !isSavedCluster(text));
     for (const { name, path = name } of moreInputs) displayNamesByPath.set(path, name);
-    return { leftOutGroups: groups, inputs: moreInputs, request: await toUnitRequest(await base?.searchAgain(listGroupFolders(groups))) };
+    leftOutGroups = groups;
+    return { leftOutGroups, inputs: moreInputs, request: await toUnitRequest(await base?.searchAgain(listGroupFolders(groups))) };
   };
   const plans: Plan[] = [];
   const [unaffectedPlans, plansOfOldFindings]: [Plan[], Plan[]] = [[], []];
@@ -239,7 +240,7 @@ async function planWithRevisions(
   }
   const savedFileErrors = listSavedLiveParseErrors(plans, savedLiveFiles.inputs);
   const objectFiles = plans.flatMap(({ objects }) => objects.map(({ file }) => file));
-  const fileCount = new Set([...displayNamesByPath.keys(), ...listLeftOutInputs(leftOutGroups, options, cwd), ...objectFiles]).size;
+  const fileCount = new Set([...displayNamesByPath.keys(), ...objectFiles]).size + countLeftOutInputs(leftOutGroups, options, cwd);
   const planRun = {
     plans,
     getFileName,

@@ -55,8 +55,13 @@ async function changedOverlayRows(bench: Bench): Promise<readonly Row[]> {
   await commitAll(bench, "overlays");
   await bench.time("overlays", ["sh", "-c", 'echo "  paused: true" | tee -a apps/app7/prod/size.yaml'], /paused/);
   const changedTimes: number[] = [];
-  for (let run = 0; run < 5; run++) changedTimes.push((await check(/: 6 to create/, "--changed-since", "HEAD")).cpuMs);
+  async function checkChanged(runs: number): Promise<void> {
+    for (let run = 0; run < runs; run++) changedTimes.push((await check(/: 6 to create/, "--changed-since", "HEAD")).cpuMs);
+  }
+  // The machine's speed drifts during the long run, so the short ones stand on both sides of it.
+  await checkChanged(4);
   const whole = await check(/12000 to create/);
+  await checkChanged(3);
   const row = ratioRow("one changed overlay / all 2,000", percentile(changedTimes, 0.5), whole.cpuMs, 0.05);
   return [{ ...row, figures: { ...row.figures, samples: changedTimes.join(" ") } }];
 }

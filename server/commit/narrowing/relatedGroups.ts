@@ -64,9 +64,8 @@ function createReachTest({ head, base, revision }: Sides, changes: UnitChanges):
       () => isReaderReached(target) || (target !== revision.root && isReachedAtOrAbove(path.dirname(target))),
     );
 
-  return ({ path: folder, inputFiles }) =>
-    changes.isReached(createKustomizationUnit(folder, [revision.root])) ||
-    [...new Set(inputFiles.map((file) => path.dirname(file)))].some(isReachedAtOrAbove);
+  return ({ path: folder, folders }) =>
+    changes.isReached(createKustomizationUnit(folder, [revision.root])) || folders.some(isReachedAtOrAbove);
 }
 
 async function listRenderedNames(tree: UnitTree, unit: ApplyUnit): Promise<readonly string[]> {

@@ -8,7 +8,6 @@
 import path from "node:path";
 import { collectReachable, getOrCompute, groupBy } from "../../../shared/fieldpath/collections.ts";
 import {
-  findNearestFolder,
   hasDocumentationName,
   isWithin,
   type KustomizeFolder,
@@ -41,7 +40,8 @@ export async function findSeparateGroups(
   const { changedFiles } = revision;
   if (changedFiles.length > maxChangedFiles || !revision.isComplete) return [];
   const foldersByPath = new Map((await scanKustomizeFolders(revision, minFolders)).map((folder) => [folder.path, folder]));
-  const findFolder = (target: string): KustomizeFolder | undefined => findNearestFolder(foldersByPath, target);
+  const findFolder = (target: string): KustomizeFolder | undefined =>
+    foldersByPath.get(target) ?? (path.dirname(target) === target ? undefined : findFolder(path.dirname(target)));
   const neighboursByFolder = new Map<KustomizeFolder, KustomizeFolder[]>();
   const listNeighbours = (folder: KustomizeFolder): KustomizeFolder[] => getOrCompute(neighboursByFolder, folder, () => []);
   const keptFolders = new Set(namedPaths.flatMap((named) => findFolder(named) ?? []));
@@ -85,7 +85,7 @@ export async function findSeparateGroups(
   return groups.flat().length < minFolders ? [] : groups;
 }
 
-/** Lists the folders that a search must not enter. One that holds nothing else, as an application with its base and overlays, need not be listed either. */
+/** Lists the folders that a search does not enter: those of the groups, and a parent that holds nothing else, such as an application's. */
 export function listGroupFolders(groups: readonly FolderGroup[]): ReadonlySet<string> {
   const foldersByParent = groupBy(groups.flat(), (folder) => path.dirname(folder.path));
   const wholeParents = [...foldersByParent].flatMap(([parent, folders]) => (folders.length === folders[0].siblingCount ? parent : []));

@@ -9,6 +9,8 @@ export const manifestExtensions: readonly string[] = [".yaml", ".yml", ".json"];
 export function isInputName(name: string, folder: string, includesJsonnet: boolean): boolean {
   if (name.endsWith(".gotmpl")) return name.startsWith("helmfile") || path.basename(folder) === "helmfile.d";
   return (
-    manifestExtensions.includes(path.extname(name)) || kustomizationNames.includes(name) || (includesJsonnet && name.endsWith(".jsonnet"))
+    manifestExtensions.some((extension) => name.endsWith(extension) && name !== extension) ||
+    kustomizationNames.includes(name) ||
+    (includesJsonnet && name.endsWith(".jsonnet"))
   );
 }

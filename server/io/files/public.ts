@@ -50,7 +50,7 @@ export {
 } from "./index/indexedFile.ts";
 export type { InnerOverlay } from "./index/innerOverlays.ts";
 export { kustomizationNames, listKustomizationReferences } from "./index/kustomization.ts";
-export { findNearestFolder, type KustomizeFolder, scanKustomizeFolders } from "./index/kustomizeFolders.ts";
+export { type KustomizeFolder, scanKustomizeFolders } from "./index/kustomizeFolders.ts";
 export { expandableClassKind, generatedSourceKind } from "./index/providedNames.ts";
 export { listDeclaredPaths, type RepositoryIndex } from "./index/repositoryIndex.ts";
 export type { UnindexedPath } from "./index/unindexedPaths.ts";

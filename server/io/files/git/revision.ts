@@ -10,7 +10,6 @@ import { isLockedByGitCrypt } from "../../../../shared/manifest/gitCrypt.ts";
 import { isLfsPointer } from "../../../../shared/manifest/gitLfs.ts";
 import { toSlashes } from "../findFiles.ts";
 import { addMount, findWorkingTree, type Mount, type MountEntry } from "../mounts.ts";
-import { joinName } from "../paths.ts";
 import { readRegularFile, resolveRealPath, withDiskTimeout } from "../regularFile.ts";
 import { findLocalGit, type GitOptions, type LocalGit, readBlobs, toGitConfigArgs } from "./git.ts";
 import { pathExists } from "./repository.ts";
@@ -26,8 +25,8 @@ export interface Revision extends Omit<Mount, "entries"> {
   readonly links: readonly string[];
   /** Whether a path in the working tree is a regular file of the revision, whose timestamps Git finds unchanged. */
   isCommittedFile(file: string): boolean;
-  /** Lists the revision's files and links, as paths in the working tree. Undefined if it has a submodule. */
-  listFiles(): readonly string[] | undefined;
+  /** Lists the revision's files and links, by their relative paths with forward slashes. Undefined if it has a submodule. */
+  listNames(): readonly string[] | undefined;
   /** False if the clone lacks the revision's version of a changed file. Reading that file then fails. */
   readonly isComplete: boolean;
   /** The changed files whose content Git's objects do not show, although a deployer may get it. */
@@ -105,7 +104,7 @@ export async function openRevision(
     links: [...entries].flatMap(([name, { kind }]) => (kind === "link" ? path.join(root, name) : [])),
     isCommittedFile: (file) =>
       file.startsWith(root) && file[root.length] === path.sep && isCommitted(toSlashes(file.slice(root.length + 1))),
-    listFiles: () => listNames()?.map((name) => joinName(root, name)),
+    listNames,
     isComplete: ![...entries.values()].some((entry) => entry.kind === "file" && entry.content === missingBlobCode),
     unreadableFiles: [...entries].flatMap(([name, entry]) => {
       const problem = entry.kind === "file" ? findContentProblem(entry.content) : undefined;
