@@ -1,10 +1,13 @@
 /** What base and head have in common is asked once, and what differs never gets the other's answer. */
 import { execFileSync } from "node:child_process";
+import { rmSync, symlinkSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { expect, test, vi } from "vitest";
+import { openRevision } from "../../../../server/io/files/git/revision.ts";
 import { addMount, type MountEntry } from "../../../../server/io/files/mounts.ts";
 import { confineReads, findInputRefusal } from "../../../../server/io/files/readPolicy.ts";
 import { folderWith } from "../../../support/folder.ts";
+import { repositoryWith } from "../../../support/repository.ts";
 
 const toModule = (name: string): string => JSON.stringify(new URL(`../../../../server/io/files/${name}.ts`, import.meta.url));
 
@@ -87,3 +90,56 @@ test("the read policy judges an unchanged file once, and a revision's link in it
   expect(await findInputRefusal(path.join(root, "linked.yaml"))).toBeUndefined();
   expect(await findInputRefusal(path.join(folder, "linked.yaml"))).toMatchObject({ cause: "git" });
 });
+
+test("only plain UTF-8 is read without waiting, and every file keeps its bytes", () => {
+  const { root } = folderWith({});
+  const contents = [
+    Buffer.from("name: grün\n"),
+    Buffer.from("\ufeffname: web\n"),
+    Buffer.from("\ufeffname: web\n", "utf16le"),
+    Buffer.from("name: grün\n", "latin1"),
+    Buffer.alloc(256 * 1024, "a"),
+  ];
+  for (const [index, content] of contents.entries()) writeFileSync(path.join(root, String(index)), content);
+  const script = `
+    import { readFileSync } from "node:fs";
+    import path from "node:path";
+    import { rememberDiskReads } from ${toModule("diskMemo")};
+    import { allowBlockingReads, listFolder, readRegularFile, readTextWithoutWaiting } from ${toModule("regularFile")};
+    allowBlockingReads();
+    rememberDiskReads(path.resolve("cache"));
+    for (const { name } of await listFolder(process.cwd())) {
+      const file = path.resolve(name);
+      console.log(readTextWithoutWaiting(file)?.trim(), (await readRegularFile(file, 1e6)).equals(readFileSync(file)));
+    }`;
+  expect(runScript(script, root)).toBe(`name: grün true\n${"undefined true\n".repeat(4)}`);
+});
+
+test.skipIf(process.platform === "win32")(
+  "a file counts as committed only while no link stands in its place or on its way",
+  async ({ onTestFinished }) => {
+    const names = ["same.yaml", "edited.yaml", "linked.yaml", "moved/inner/file.yaml", "untracked.yaml"];
+    const { root, write } = repositoryWith({
+      ...Object.fromEntries(names.slice(0, -1).map((name) => [name, "old"])),
+      ".gitignore": "/moved\n!/moved/\n",
+    });
+    const outside = folderWith({ "inner/file.yaml": "old" }).root;
+    write("edited.yaml", "longer");
+    write("untracked.yaml", "old");
+    for (const [name, target] of [
+      ["linked.yaml", path.join(outside, "inner/file.yaml")],
+      ["moved", outside],
+    ] as const) {
+      rmSync(path.join(root, name), { recursive: true });
+      symlinkSync(target, path.join(root, name));
+    }
+    const revision = await openRevision(root, "HEAD", { roots: [root], env: process.env });
+    if ("problem" in revision) return expect.unreachable(revision.problem);
+    onTestFinished(revision.close);
+    onTestFinished(confineReads(revision, async () => false));
+
+    expect(names.filter((name) => revision.isCommittedFile(path.join(root, name)))).toEqual(["same.yaml"]);
+    const refusals = await Promise.all(names.map((name) => findInputRefusal(path.join(root, name))));
+    expect(refusals.map((refusal) => refusal?.cause)).toEqual([undefined, undefined, "link", "link", undefined]);
+  },
+);
