@@ -202,3 +202,15 @@ test.each([
   const variables = { PATH: process.env.PATH ?? "" };
   expect(listMessages(await cli("check -R -f . --base HEAD --changed-since HEAD -o json", { cwd: root, variables }))).toEqual(expected);
 });
+
+test.each([
+  ["v1.34.3", 1],
+  ["v1.37.2", 0],
+])("an unmasked /proc in a user namespace, under the latest standard of the server %s", async (kubeVersion, count) => {
+  const manifest = JSON.stringify(web({ hostUsers: false })).replace('"image"', '"securityContext":{"procMount":"Unmasked"},$&');
+  const { root } = folderWith({ "web.yaml": manifest });
+  const { cluster } = argo.setUp({ before: [], otherLiveObjects: [toOld(pinnedNamespace("latest"))] });
+  const client: Cluster = { ...cluster, getCapabilities: async () => ({ kubeVersion }) };
+  const messages = listMessages(await cli("check -f web.yaml -o json", { cwd: root, client }));
+  expect(messages).toEqual(Array(count).fill(expect.stringContaining("forbids procMount")));
+});
