@@ -13,6 +13,7 @@ import { findMostCommonString, formatCount, formatObjectKey } from "../../shared
 import { namespaceMissing, unknownKind } from "../checks/rules/public.ts";
 import type { SourceLocation } from "../repository/deployers/public.ts";
 import {
+  countMatching,
   countObjects,
   describeDeferredChanges,
   describeOpenChanges,
@@ -162,11 +163,11 @@ function formatSummary(run: PlanRun, styles: TextStyles): string {
   const { files, errors, warnings, information } = countRunTotals(run);
   const { counts, isConclusive } = summarize(run.plans);
   const objectCount = countObjects(run.plans);
-  const hookCount = run.plans.flatMap(({ objects }) =>
-    objects.filter(
-      (object) => object.hook?.isCounted === false && !isDeferred(object) && (object.action !== "unchanged" || object.hook.runsAgain),
-    ),
-  ).length;
+  const hookCount = countMatching(
+    run.plans,
+    (object) =>
+      object.hook?.isCounted === false && !isDeferred(object) && (object.action !== "unchanged" || object.hook.runsAgain === true),
+  );
   const outcome = [
     formatActionCounts({ ...counts, fail: 0, outOfScope: 0 }) + formatNotCheckedReasons(run.plans),
     describeOpenChanges(run.plans, run.changedFiles),

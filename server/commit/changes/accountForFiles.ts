@@ -136,6 +136,7 @@ const outlinePlan = memoize((plan: Plan) => {
   return {
     fails: willUnitFail(plan) || leftOut.some(({ broken }) => broken),
     shownKeys: [...objects.filter(isShown), ...unapplied].map(({ object }) => object),
+    unreadChange: objects.find(({ notChecked, differsFromBase }) => differsFromBase && notChecked?.cause === "undeployed")?.notChecked,
     firstReason: reasons[0],
     reasonsByFile: groupBy(reasons, ({ file }) => file),
     firstAcceptedReason: acceptedReasons.find(({ cause }) => cause !== "undeployed"),
@@ -150,8 +151,11 @@ async function judgeByPlan(
   listObjectChanges: () => ObjectChanges,
   findParts: (plan: Plan) => Promise<UncheckedParts>,
 ): Promise<Verdict> {
-  const { fails, shownKeys, firstReason, reasonsByFile, firstAcceptedReason, acceptedReasonsByFile } = outlinePlan(plan);
+  const { fails, shownKeys, unreadChange, firstReason, reasonsByFile, firstAcceptedReason, acceptedReasonsByFile } = outlinePlan(plan);
   if (fails) return { status: "shown" };
+  // Any input of a build can cause the change of an object that is out of scope.
+  if (unreadChange !== undefined && shownKeys.length === 0 && plan.unit.source.kind !== "files")
+    return { status: "notChecked", cause: unreadChange.cause, reason: unreadChange.reason };
   const undeployed = acceptedReasonsByFile.get(file)?.find(({ cause }) => cause === "undeployed");
   if (undeployed !== undefined) return { ...unread, reason: undeployed.reason };
   const judgeByGap = (reason: NotCheckedReason | undefined, acceptedReason: NotCheckedReason | undefined): Verdict | undefined =>

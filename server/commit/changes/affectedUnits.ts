@@ -9,7 +9,6 @@ import { formatKindNamespaceName, isWithin, projectConfigName, toMountPath, toWo
 import { createDeclaredUnit, listUnitAndAncestors } from "../../repository/catalog/public.ts";
 import { type ApplyUnit, getSettingsObjectKeys, getToolProfile, isProjectKind } from "../../repository/deployers/public.ts";
 import { type BuiltUnit, buildUnit, getOrAddSelection, traverseUnits, type UnitTree } from "../selection/unitTree.ts";
-import { createAbandonmentTest } from "./abandonedUnits.ts";
 import { type BuildRecords, createBuildRecords } from "./buildRecords.ts";
 import { createFileClosure, createTextLoader, hasChangedInput, listUnitPaths, type Sides } from "./changedInputs.ts";
 import {
@@ -24,6 +23,7 @@ import { findChangedDocumentation } from "./documentation.ts";
 import { findFormerRelease, matchMovedUnits } from "./movedUnits.ts";
 import { indexNamesakes } from "./namesakes.ts";
 import { findReach, haveSameDeclaration, isReferenceable, listDifferingObjects } from "./reach.ts";
+import { createUnitUses, type UnitUses } from "./unitUse.ts";
 import { type BaseGap, createUnreadableInputFinder } from "./unreadableInputs.ts";
 import { findUnusedValues } from "./unusedValues.ts";
 
@@ -39,7 +39,7 @@ export interface UnitChanges {
   findSuccessor(former: ApplyUnit): ApplyUnit | undefined;
   /** Returns the unit of the head that applies this one's deployer object, if the change reaches that. */
   findParent(unit: ApplyUnit): ApplyUnit | undefined;
-  /** Whether a unit of the head continues one of kubectl whose files were at another path. */
+  /** Whether a unit of the head continues one that was applied by hand from another folder. */
   isMoved(unit: ApplyUnit): boolean;
   /** Whether the unit's deployer object or its `.field-ownership.yaml` differs from the base. */
   findChangedSetting(unit: ApplyUnit): "declaration" | "configuration" | undefined;
@@ -47,6 +47,7 @@ export interface UnitChanges {
   wasCompared(unit: ApplyUnit): boolean;
   /** Whether a unit that base and head declare alike was compared, or would have been if an input had selected it. */
   isReached(unit: ApplyUnit): boolean;
+  readonly uses: UnitUses;
   readonly records: BuildRecords;
   /** The changed files that only a build could show to be inputs. */
   readonly documentation: ReadonlySet<string>;
@@ -212,11 +213,13 @@ export async function findAffectedUnits(sides: Sides): Promise<UnitChanges> {
     former: findFormerUnit(unit),
     isAsBuilt: unit.parent === undefined,
   }));
-  const isAbandoned = createAbandonmentTest(sides, changed, findFormerUnit);
+  const uses = createUnitUses(sides, changed, findFormerUnit);
   // A build can change an object that no changed file holds. The units that refer to it are then visited in another round.
   do {
     // Parents go first, so that their children are compared as built.
-    const reachedRoots = roots.filter((root) => needsComparison(root) && !isAbandoned(root.unit));
+    const reachedRoots = roots.filter(
+      (root) => needsComparison(root) && (root.former !== undefined || uses.get(root.unit) !== "abandoned"),
+    );
     await traverseUnits(
       reachedRoots.filter(({ isAsBuilt }) => isAsBuilt),
       indexLevel,
@@ -232,7 +235,7 @@ export async function findAffectedUnits(sides: Sides): Promise<UnitChanges> {
     findNamesake: namesakes.findInSameCluster,
     findSuccessor: ({ id }) => successorsById.get(id),
     findParent: ({ id }) => head.selections.get(parentIdsById.get(id) ?? "")?.unit,
-    isMoved: ({ id }) => movedUnitsById.has(id),
+    isMoved: (unit) => movedUnitsById.has(unit.id) || namesakes.isFromOtherFolder(unit),
     findChangedSetting(unit) {
       const { unit: built = unit, former = findFormerUnit(unit) } = pairsById.get(unit.id) ?? {};
       if (former !== undefined && isRedeclared(former, built)) return "declaration";
@@ -241,6 +244,7 @@ export async function findAffectedUnits(sides: Sides): Promise<UnitChanges> {
     wasCompared: ({ id }) => comparisonsById.has(id),
     isReached: (unit) =>
       comparisonsById.has(unit.id) || droppedIds.has(unit.id) || needsComparison({ unit, former: unit, isAsBuilt: false }),
+    uses,
     records,
     documentation,
     findUnreadableInput: async (unit) => unreadableInputsById.get(unit.id) ?? findUnreadableInput(unit, unit),

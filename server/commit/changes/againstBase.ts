@@ -2,14 +2,16 @@
 
 import { getOrCompute, memoize } from "../../../shared/fieldpath/collections.ts";
 import { formatObjectKey } from "../../../shared/ownership/words.ts";
-import { projectConfigName, toMountPath } from "../../io/files/public.ts";
-import { type ApplyUnit, describeController, indexObjectKeys } from "../../repository/deployers/public.ts";
+import { projectConfigName, toWorkingTreePath } from "../../io/files/public.ts";
+import { type ApplyUnit, describeController, getRepositoryRelativeName, indexObjectKeys } from "../../repository/deployers/public.ts";
 import { createUnitFinding } from "../../unit/builds/public.ts";
 import {
+  findOldErrors,
   isForOtherCluster,
   listFindings,
   markPreexisting,
   mayBePreexisting,
+  noteOldErrors,
   runUnit,
   toPlan,
   willUnitFail,
@@ -18,12 +20,14 @@ import type { OwnershipService, Plan, PredictedUnit, UnitFinding } from "../../u
 import { withNote } from "../ordering/model.ts";
 import { flatMapUnits } from "../planner/concurrency.ts";
 import { planSelectedUnit } from "../planner/planSelection.ts";
-import { getOrAddSelection } from "../selection/unitTree.ts";
+import { getOrAddSelection, type UnitTree } from "../selection/unitTree.ts";
+import { settleAdoptedObjects } from "../simulation/adoptedObjects.ts";
+import { type DoubtContext, settleObjectFailures, settleUnitFailures } from "../simulation/doubtfulFailures.ts";
 import { settleFinishedJobs } from "../simulation/finishedJobs.ts";
 import type { FindClusterView } from "../simulation/simulateBase.ts";
 import { withSimulatedCluster } from "../simulation/simulatedCluster.ts";
 import { settleUnchangedUnknowns } from "../simulation/unchangedUnknowns.ts";
-import { settleUnappliedFailures, settleUnreadCreations } from "../simulation/unreadManifests.ts";
+import { settleRepeatedChanges, settleUnreadCreations } from "../simulation/unreadChanges.ts";
 import { accountForFiles } from "./accountForFiles.ts";
 import type { UnitChanges } from "./affectedUnits.ts";
 import { checkApiVersions } from "./apiVersions.ts";
@@ -46,9 +50,8 @@ export interface BaseComparison extends Pick<OwnershipService, "planFormerUnit" 
 /** `findClusterView` is set if the base stands in for the cluster. A real cluster may differ from the base, so nothing is old there. */
 export function createBaseComparison(sides: Sides, changes: UnitChanges, findClusterView: FindClusterView | undefined): BaseComparison {
   const { head, base, revision } = sides;
-  const { affectedIds, findFormerUnit, records } = changes;
+  const { affectedIds, findFormerUnit, records, uses } = changes;
   const changedFiles = new Set(revision.changedFiles);
-  const changedBaseFiles = new Set(revision.changedFiles.map((file) => toMountPath(revision, file)));
   const valueFindingsById = new Map<string, Promise<readonly UnitFinding[]>>();
   const renderFormer = (unit: ApplyUnit) => {
     const former = findFormerUnit(unit);
@@ -121,13 +124,48 @@ export function createBaseComparison(sides: Sides, changes: UnitChanges, findClu
     return comparisonNotes.length === 0 ? noted : { ...noted, comparisonNotes };
   }
 
+  /** The head decides for both sides, so that a problem which they share reads the same. */
+  async function describeDoubt(unit: ApplyUnit, { catalog }: UnitTree): Promise<DoubtContext> {
+    const use = uses.get(unit);
+    const isChanged = (file: string): boolean => changedFiles.has(toWorkingTreePath(revision, file));
+    const versions = use === "applied" || unit.source.kind === "files" ? undefined : await records.findVersions(unit);
+    return {
+      use,
+      isChanged,
+      isUntouched: ({ object, file }) =>
+        unit.source.kind === "files" ? !isChanged(file) : versions?.findEquality(object, file) !== undefined,
+      isRead: (file) => catalog.findUnitsUsing(file).length > 0,
+    };
+  }
+
+  function markDuplicate(plan: Plan): Plan {
+    const original = uses.findOriginal(plan.unit);
+    if (original === undefined) return plan;
+    const marked = { ...plan, duplicateOf: original.id };
+    const isInOneFile = original.declaredAt.file === plan.unit.declaredAt.file;
+    if (isInOneFile || plan.objects.every(({ action }) => action === "unchanged")) return marked;
+    const [own, other] = [plan.unit, original].map(({ declaredAt }) => getRepositoryRelativeName(declaredAt.file, [revision.root]));
+    return withNote(marked, `${own} declares ${plan.unit.name} as ${other} does, so their common changes are counted once`);
+  }
+
+  /** Withdraws what a plan claims only because the base stands in for the cluster, and tells its old problems from the new. */
+  async function settleSimulatedPlan(checked: Plan, planBase: BackstopContext["planBase"]): Promise<Plan> {
+    const withoutGuesses = settleUnreadCreations(await settleRepeatedChanges(checked, head, changes), head, changes);
+    const plan = markDuplicate(settleAdoptedObjects(withoutGuesses, sides));
+    const mayBeOld = listFindings([plan]).some((finding) => finding.severity === "error" || mayBePreexisting(finding));
+    const basePlan = mayBeOld ? await planBase() : undefined;
+    const marked = basePlan === undefined ? plan : markPreexisting(plan, basePlan);
+    const oldErrors = basePlan === undefined ? new Set<never>() : findOldErrors(marked, basePlan, revision);
+    return noteOldErrors(settleUnitFailures(marked, await describeDoubt(plan.unit, head), oldErrors), oldErrors);
+  }
+
   async function planFormerUnit(unit: ApplyUnit): Promise<Plan | undefined> {
     const former = findFormerUnit(unit);
     if (former === undefined) return undefined;
     const selection = getOrAddSelection(base, former);
     const planner = findClusterView === undefined ? base : withSimulatedCluster(base, selection, findClusterView(unit));
     const { plan } = await planSelectedUnit(planner, selection, {});
-    return toPlan(runUnit(findClusterView === undefined ? plan : settleUnappliedFailures(plan, base, changedBaseFiles)));
+    return toPlan(runUnit(findClusterView === undefined ? plan : settleObjectFailures(plan, await describeDoubt(unit, base))));
   }
 
   return {
@@ -140,7 +178,7 @@ export function createBaseComparison(sides: Sides, changes: UnitChanges, findClu
       if (!affectedIds.has(unit.id) || prediction.placement?.runsHere === false) return prediction;
       const versions = findClusterView && prediction.objects.length > 0 ? await records.findVersions(unit) : undefined;
       const certain =
-        findClusterView === undefined ? prediction : settleUnappliedFailures(settleFinishedJobs(prediction), head, changedFiles);
+        findClusterView === undefined ? prediction : settleObjectFailures(settleFinishedJobs(prediction), await describeDoubt(unit, head));
       const settled = await settleUnknowns(unit, certain);
       const plan = versions === undefined ? settled : await checkApiVersions(settled, versions, head);
       if (plan.unit.source.kind !== "chart" || plan.objects.length === 0) return plan;
@@ -152,9 +190,7 @@ export function createBaseComparison(sides: Sides, changes: UnitChanges, findClu
       const withInputs = inputChanges.length === 0 ? ownPlan : { ...ownPlan, inputChanges };
       const withCascades = await reportRemoteCascades(withInputs, sides, changes);
       const checked = await holdAgainstRenderings(withCascades, hasStates, () => planBase(ownPlan));
-      const plan = findClusterView === undefined ? checked : settleUnreadCreations(checked, head);
-      const basePlan = findClusterView !== undefined && listFindings([plan]).some(mayBePreexisting) ? await planBase(ownPlan) : undefined;
-      return basePlan === undefined ? plan : markPreexisting(plan, basePlan);
+      return findClusterView === undefined ? checked : settleSimulatedPlan(checked, () => planBase(ownPlan));
     },
     accountForFiles: (request) => accountForFiles(sides, changes, request),
   };

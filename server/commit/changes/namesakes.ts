@@ -3,8 +3,8 @@ import { groupBy } from "../../../shared/fieldpath/collections.ts";
 import { equalValues } from "../../../shared/fieldpath/compare.ts";
 import { asMap, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
 import { formatKindAndName, toWorkingTreePath } from "../../io/files/public.ts";
-import type { ApplyUnit } from "../../repository/deployers/public.ts";
-import { createRootFinder, getDestinationId } from "../placement/environments.ts";
+import { type ApplyUnit, getRepositoryRelativeName } from "../../repository/deployers/public.ts";
+import { areOtherEnvironments, createRootFinder, getDestinationId, looksSetAside } from "../placement/environments.ts";
 import type { UnitTree } from "../selection/unitTree.ts";
 import type { Sides } from "./changedInputs.ts";
 
@@ -12,10 +12,12 @@ export interface Namesakes {
   /** Returns the one in the unit's own cluster. Environments often use the same names, so the two must share a root and deploy the same. */
   findInSameCluster(unit: ApplyUnit): ApplyUnit | undefined;
   /**
-   * Returns the one that the unit continues after its deployer object has moved to another file of its folder, if no deployer applies either
-   * file. Another folder may stand for another cluster.
+   * Returns the one that the unit continues after its deployer object has moved to another file, if no other deployer applies either file.
+   * A folder that is named after another cluster or stage holds another object.
    */
   findMoved(unit: ApplyUnit): ApplyUnit | undefined;
+  /** Whether the unit continues one of another folder, so that it is only presumed to be for the same cluster. */
+  isFromOtherFolder(unit: ApplyUnit): boolean;
 }
 
 export function indexNamesakes({ head, base, revision }: Sides): Namesakes {
@@ -28,13 +30,32 @@ export function indexNamesakes({ head, base, revision }: Sides): Namesakes {
   const sharesRoot = (unit: ApplyUnit, former: ApplyUnit): boolean =>
     findBaseRoots(former).some((root) => findHeadRoots(unit).includes(toWorkingTreePath(revision, root)));
 
+  /** A declaration that is copied into several folders is continued by none of them. */
+  function mayHaveMoved(unit: ApplyUnit, former: ApplyUnit): boolean {
+    const name = getRepositoryRelativeName(unit.declaredAt.file, [revision.root]);
+    const formerName = getRepositoryRelativeName(former.declaredAt.file, [revision.folder]);
+    const isOtherCopy = (other: ApplyUnit): boolean =>
+      other.id !== unit.id && !base.selections.has(other.id) && getClusterIdentity(other) === getClusterIdentity(unit);
+    const isEnabled = looksSetAside(formerName) && !looksSetAside(name);
+    // One that applies itself is written by a bootstrap, which adds a cluster without removing another.
+    const appliesItself = base.catalog.findUnitsUsing(former.declaredAt.file).some(({ id }) => id === former.id);
+    const isSameCluster = appliesItself || !areOtherEnvironments(name, formerName);
+    return isSameCluster && !isEnabled && !head.catalog.findDeployedUnitsNamed(unit.name).some(isOtherCopy);
+  }
+
+  function findMoved(unit: ApplyUnit): ApplyUnit | undefined {
+    const removed = listAll(unit).filter((candidate) => !head.selections.has(candidate.id) && isOutermost(base, candidate));
+    const inSameFolder = removed.filter((candidate) => sharesRoot(unit, candidate));
+    const [former, other] = inSameFolder.length > 0 ? inSameFolder : removed.filter((candidate) => mayHaveMoved(unit, candidate));
+    return former !== undefined && other === undefined && isOutermost(head, unit) ? former : undefined;
+  }
+
   return {
     findInSameCluster: (unit) => listAll(unit).find((former) => deploySame(unit, former) && sharesRoot(unit, former)),
-    findMoved(unit) {
-      const [former, other] = listAll(unit).filter(
-        (candidate) => !head.selections.has(candidate.id) && isOutermost(base, candidate) && sharesRoot(unit, candidate),
-      );
-      return former !== undefined && other === undefined && isOutermost(head, unit) ? former : undefined;
+    findMoved,
+    isFromOtherFolder(unit) {
+      const former = base.selections.has(unit.id) ? undefined : findMoved(unit);
+      return former !== undefined && !sharesRoot(unit, former);
     },
   };
 }
@@ -45,8 +66,8 @@ export function getClusterIdentity(unit: ApplyUnit): string {
 }
 
 /** A parent may prune a deployer object that leaves it, so only its own comparison can pair its children. */
-function isOutermost({ catalog }: UnitTree, { parent, declaredAt }: ApplyUnit): boolean {
-  return parent === undefined && catalog.findUnitsUsing(declaredAt.file).every(({ deployer }) => deployer === undefined);
+function isOutermost({ catalog }: UnitTree, { id, parent, declaredAt }: ApplyUnit): boolean {
+  return parent === undefined && catalog.findUnitsUsing(declaredAt.file).every((user) => user.deployer === undefined || user.id === id);
 }
 
 /** The fields of a deployer object's spec that say when and how it applies, and not what. */
@@ -55,7 +76,7 @@ const scheduleFields: ReadonlySet<string> = new Set([
   ...["interval", "retryInterval", "timeout", "dependsOn", "wait", "healthChecks", "prune"],
 ]);
 
-function deploySame(unit: ApplyUnit, former: ApplyUnit): boolean {
+export function deploySame(unit: ApplyUnit, former: ApplyUnit): boolean {
   const readContent = ({ deployer }: ApplyUnit): Value =>
     new Map([...asMap(valueAt(deployer?.value, "spec"))].filter(([field]) => !scheduleFields.has(field)));
   return equalValues(readContent(unit), readContent(former));

@@ -64,3 +64,22 @@ export function createOtherClusterTest(workspace: Workspace): (file: string, uni
 export function getDestinationId({ deployer }: ApplyUnit): string | undefined {
   return deployer && findDestination(deployer.value)?.id;
 }
+
+const stagePattern = /(?<![a-z])(?:dev|test|qa|uat|stag|preprod|prod)(?=(?:elop|elopment|e|ing|uction)?(?![a-z]))/gi;
+
+/** Whether two paths, relative to the repository, name different clusters or stages. A path that names none may be for any. */
+export function areOtherEnvironments(a: string, b: string): boolean {
+  const differ = (readName: (text: string) => string | undefined): boolean => {
+    const [first, second] = [readName(a), readName(b)];
+    return first !== undefined && second !== undefined && first !== second;
+  };
+  return (
+    differ((text) => clusterFolderPattern.exec(text)?.[0].split("/").at(-1)) ||
+    differ((text) => text.match(stagePattern)?.join().toLowerCase())
+  );
+}
+
+/** Whether a path, relative to the repository, says that its file is not in use. This only decides between files that declare the same. */
+export function looksSetAside(name: string): boolean {
+  return /(?<![a-z])(?:bac?kup|bak|old|orig|copy|archived?|obsolete|deprecated|unused|disabled|example|sample)s?(?![a-z])/i.test(name);
+}

@@ -7,6 +7,7 @@ import { decodeText, getErrorCode, type Mount, readRegularFile, toMountPath } fr
 import type { RenderedUnit } from "../../repository/catalog/public.ts";
 import type { ApplyUnit } from "../../repository/deployers/public.ts";
 import { listRenderProblems } from "../../unit/builds/public.ts";
+import type { Sides } from "../changes/changedInputs.ts";
 import type { BaseGap } from "../changes/unreadableInputs.ts";
 
 export function describeUnrendered({ name }: ApplyUnit, code: BaseGap["code"] = "failed"): BaseGap {
@@ -38,6 +39,13 @@ export function selectNewGaps(baseGaps: readonly BaseGap[], head: RenderedUnit):
     if (!gaps.some(covers)) gaps.push(gap);
   }
   return gaps.slice(headCount);
+}
+
+/** Whether the base had the template of a unit that applies itself, and did not render it, as when it named another repository. */
+export function wasUnrendered({ base, revision }: Sides, { parent, declaredAt }: ApplyUnit): boolean {
+  const formerFile = toMountPath(revision, declaredAt.file);
+  if (!parent?.isBootstrap || !base.inputTexts.has(formerFile)) return false;
+  return base.catalog.findUnitsUsing(formerFile).some(({ source }) => source.kind === "unavailable");
 }
 
 /** Whether the base may have declared a unit that it does not show, in a version of the unit's file that does not parse. */

@@ -20,7 +20,7 @@ import type { BaseGap } from "../changes/unreadableInputs.ts";
 import { createRootFinder, getDestinationId } from "../placement/environments.ts";
 import { getOrAddSelection, traverseUnits } from "../selection/unitTree.ts";
 import { applyUnit } from "./applyBase.ts";
-import { describeUnrendered, mayHideDeclaration } from "./baseGaps.ts";
+import { describeUnrendered, mayHideDeclaration, wasUnrendered } from "./baseGaps.ts";
 import { applyLastBuilds } from "./lastBuilds.ts";
 import { type AppliedObject, type AppliedUnit, type ClusterView, emptyClusterView } from "./simulatedCluster.ts";
 
@@ -60,7 +60,8 @@ export async function simulateBase(sides: Sides, changes: UnitChanges): Promise<
 
   /** A unit that the base seems to lack is not new if the base's version of its file or of its parent cannot be read. */
   async function findHiddenOrigin(unit: ApplyUnit, depth: number): Promise<BaseGap | undefined> {
-    const gap = (await findUnreadableInput(unit)) ?? ((await mayHideDeclaration(revision, unit)) ? describeUnrendered(unit) : undefined);
+    const isHidden = wasUnrendered(sides, unit) || (await mayHideDeclaration(revision, unit));
+    const gap = (await findUnreadableInput(unit)) ?? (isHidden ? describeUnrendered(unit) : undefined);
     const parent = findParent(unit);
     if (gap !== undefined || parent === undefined || parent.source.kind === "files" || depth > maxDepth) return gap;
     const appliedParent = findOwn(parent);

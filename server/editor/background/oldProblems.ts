@@ -1,10 +1,10 @@
 /** Marks the problems that were there before the user's changes: those that the base has too, against the same cluster. */
 
-import { getOrCompute, groupBy, memoize } from "../../../shared/fieldpath/collections.ts";
-import { type Revision, toWorkingTreePath } from "../../io/files/public.ts";
+import { getOrCompute, memoize } from "../../../shared/fieldpath/collections.ts";
+import type { Revision } from "../../io/files/public.ts";
 import type { Workspace } from "../../repository/catalog/public.ts";
 import { getObjectId } from "../../repository/deployers/public.ts";
-import { identifyAcrossRevisions, listFindings, losesData, markPreexisting } from "../../unit/plan/public.ts";
+import { findOldErrors, listFindings, losesData, markPreexisting } from "../../unit/plan/public.ts";
 import type { OwnershipService, Plan, PlanFinding, PlannedObject, PredictionCache } from "../../unit/types/public.ts";
 import { isAppliedAsWhole } from "../views/changes/ownProblems.ts";
 
@@ -52,21 +52,6 @@ function planBase(service: OwnershipService, { unit }: Plan): Promise<Plan | und
 function mayBeOld(finding: PlanFinding): boolean {
   const { severity, dataLoss, isPreexisting } = finding;
   return !isPreexisting && !losesData(finding) && (severity === "error" || (severity === "warning" && dataLoss !== true));
-}
-
-/**
- * Finds the errors that the base has as errors too. One that names no object is told from its like by its file. If the changes add another
- * of the same, it is not known which is new, so none is old.
- */
-function findOldErrors(plan: Plan, basePlan: Plan, base: Revision): ReadonlySet<PlanFinding> {
-  const isError = (finding: PlanFinding): boolean => finding.severity === "error" && !losesData(finding);
-  const identify = (finding: PlanFinding): string =>
-    identifyAcrossRevisions(finding) + (finding.object === undefined ? toWorkingTreePath(base, finding.file) : "");
-  const groupErrors = (side: Plan) => groupBy(listFindings([side]).filter(isError), identify);
-  const formerErrorsById = groupErrors(basePlan);
-  return new Set(
-    [...groupErrors(plan)].flatMap(([id, errors]) => (errors.length <= (formerErrorsById.get(id)?.length ?? 0) ? errors : [])),
-  );
 }
 
 /** `editedIds` is undefined if it is not known which objects the changes edit. */

@@ -1,8 +1,12 @@
 /** The warnings and notes that the base of a change has too. Errors and data loss always count, and so does what the apply changes. */
+import { groupBy } from "../../../shared/fieldpath/collections.ts";
 import { printPath } from "../../../shared/fieldpath/printPath.ts";
+import { rewordFinding } from "../../../shared/ownership/finding.ts";
 import { deployerOption, unusedFile } from "../../checks/rules/public.ts";
+import { type Revision, toWorkingTreePath } from "../../io/files/public.ts";
 import type { PlanFinding } from "../types/findings.ts";
 import type { Plan } from "../types/plan.ts";
+import { losesData } from "./dataLoss.ts";
 import { listFindings } from "./summary.ts";
 
 /** The notes on an unused file and on an ignored option are never old, since they tell why the apply does not do what the files suggest. */
@@ -12,7 +16,7 @@ export function mayBePreexisting({ code, severity, dataLoss, verdict }: PlanFind
 }
 
 /** Identifies a finding by what it says, which stays the same when its line moves. */
-export function identifyAcrossRevisions({ code, object, path, detail }: PlanFinding): string {
+function identifyAcrossRevisions({ code, object, path, detail }: PlanFinding): string {
   return JSON.stringify([code, object?.kind, object?.namespace, object?.name, printPath(path), detail]);
 }
 
@@ -33,6 +37,30 @@ export function markPreexisting(plan: Plan, basePlan: Plan): Plan {
       findings: object.findings.map((one) => mark(one, object.action !== "unchanged")),
     })),
   };
+}
+
+/**
+ * Finds the errors that the base has as errors too. One that names no object is told from its like by its file. If the changes add another
+ * of the same, it is not known which is new, so none is old.
+ */
+export function findOldErrors(plan: Plan, basePlan: Plan, base: Revision): ReadonlySet<PlanFinding> {
+  const isError = (finding: PlanFinding): boolean => finding.severity === "error" && !losesData(finding);
+  const identify = (finding: PlanFinding): string =>
+    identifyAcrossRevisions(finding) + (finding.object === undefined ? toWorkingTreePath(base, finding.file) : "");
+  const groupErrors = (side: Plan) => groupBy(listFindings([side]).filter(isError), identify);
+  const formerErrorsById = groupErrors(basePlan);
+  return new Set(
+    [...groupErrors(plan)].flatMap(([id, errors]) => (errors.length <= (formerErrorsById.get(id)?.length ?? 0) ? errors : [])),
+  );
+}
+
+/** Says of these errors that the change does not cause them. They still count, since they stop its apply. */
+export function noteOldErrors(plan: Plan, oldErrors: ReadonlySet<PlanFinding>): Plan {
+  if (oldErrors.size === 0) return plan;
+  const note = <F extends PlanFinding>(finding: F): F =>
+    oldErrors.has(finding) ? rewordFinding(finding, { notes: [...(finding.notes ?? []), "The base has this error too"] }) : finding;
+  const objects = plan.objects.map((object) => ({ ...object, findings: object.findings.map(note) }));
+  return { ...plan, findings: plan.findings.map(note), objects };
 }
 
 /** Divides a plan into that of the change and, if there are any, one with only the findings that the base had. */

@@ -16,7 +16,7 @@ export {
 export { describeOtherClusters, isForOtherCluster, setAside } from "./otherCluster.ts";
 export { createUnrenderedGap, planRenderProblems } from "./planBuild.ts";
 export { estimatedRemovalsNote } from "./planFile.ts";
-export { identifyAcrossRevisions, markPreexisting, mayBePreexisting, splitPreexisting } from "./preexisting.ts";
+export { findOldErrors, markPreexisting, mayBePreexisting, noteOldErrors, splitPreexisting } from "./preexisting.ts";
 export { redactSecrets } from "./redactSource.ts";
 export { redactForCodeFrames } from "./redactValues.ts";
 export { isDecidedByComparison, runUnit } from "./runUnit.ts";
@@ -28,6 +28,7 @@ export {
   type ActionCounts,
   actionLabels,
   countActions,
+  countMatching,
   countObjects,
   describeDeferredChanges,
   formatActionCounts,

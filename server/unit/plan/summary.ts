@@ -62,11 +62,31 @@ export function countActions(plans: readonly Plan[]): ActionCounts {
     for (const { action, hook } of objects) if (hook?.isCounted !== false) counts[action]++;
     counts.notChecked += gaps.length + leftOut.filter(({ broken }) => broken).length;
   }
+  for (const { action, hook } of listRepeatedObjects(plans)) if (hook?.isCounted !== false) counts[action]--;
   return { ...counts, delete: counts.delete - countRecreatedMoves(plans) };
 }
 
 export function countObjects(plans: readonly Plan[]): number {
-  return plans.reduce((sum, { objects }) => sum + objects.length, 0) - countRecreatedMoves(plans);
+  return plans.reduce((sum, { objects }) => sum + objects.length, 0) - countRecreatedMoves(plans) - listRepeatedObjects(plans).length;
+}
+
+/** Counts the objects that pass a test, each once. */
+export function countMatching(plans: readonly Plan[], matches: (planned: PlannedObject) => boolean): number {
+  return plans.reduce((sum, { objects }) => sum + objects.filter(matches).length, 0) - listRepeatedObjects(plans).filter(matches).length;
+}
+
+/** Lists the entries that repeat those of another declaration of the same deployer object. */
+function listRepeatedObjects(plans: readonly Plan[]): readonly PlannedObject[] {
+  const originalIds = new Set(plans.flatMap(({ duplicateOf }) => duplicateOf ?? []));
+  if (originalIds.size === 0) return [];
+  const seenKeys = new Set<string>();
+  return plans.flatMap(({ unit, duplicateOf = unit.id, objects }) => {
+    if (!originalIds.has(duplicateOf)) return [];
+    const getKey = ({ action, hook, object }: PlannedObject): string => [duplicateOf, action, hook?.isCounted, getObjectId(object)].join();
+    const repeated = objects.filter((planned) => planned.handover === undefined && seenKeys.has(getKey(planned)));
+    for (const planned of objects) seenKeys.add(getKey(planned));
+    return repeated;
+  });
 }
 
 /** An object that one unit deletes and another creates again is counted once, as replaced. */
@@ -88,7 +108,7 @@ export function formatActionCounts(counts: ActionCounts): string {
 
 /** Says how many of the counted changes only a later apply makes; empty if none. */
 export function describeDeferredChanges(plans: readonly Plan[]): string {
-  const count = plans.reduce((sum, { objects }) => sum + objects.filter(isDeferred).length, 0);
+  const count = countMatching(plans, isDeferred);
   return count === 0 ? "" : `${count === 1 ? "1 change waits" : `${count} changes wait`} for a later apply`;
 }
 

@@ -74,6 +74,8 @@ export interface Plan {
   readonly rewrites?: readonly FileRewrite[];
   /** True if the plan covers only those objects of the unit that one open file contributes to. */
   readonly isPartial?: boolean;
+  /** The ID of another unit that declares the same deployer object. What both do to one object is counted once. */
+  readonly duplicateOf?: string;
   /** Set if the change does not affect the unit. It is then planned as a first install, and only its problems mean anything. */
   readonly isUnaffected?: true;
   /** The arguments that Helm rendered with. Present where `PlanOptions.snapshots` asks for it. */

@@ -1,51 +1,11 @@
 /** Changes that move, copy or unlist a deployer object, or that touch files which nothing deploys: the plan invents nothing for them. */
-import { rmSync } from "node:fs";
-import path from "node:path";
 import { describe, expect, test } from "vitest";
-import type { JsonReport } from "../../../../server/cli/jsonReport.ts";
-import { editRepository } from "../../../support/changes.ts";
 import { cli } from "../../../support/cli.ts";
 import { application, claim, fluxKustomization, repositoryUrl, toYaml } from "../../../support/environments.ts";
-import { pathWithHelm } from "../../../support/helm.ts";
 import { configMap, createObject, printObjects } from "../../../support/linkedObjects.ts";
-import { type Repository, repositoryWith } from "../../../support/repository.ts";
+import type { Repository } from "../../../support/repository.ts";
+import { check, createHistory, openEditor, plan, type Tree } from "../../../support/reviewedHistory.ts";
 
-/** The texts of files; undefined deletes one. */
-type Tree = Readonly<Record<string, string | undefined>>;
-
-/** Commits each tree but the last, which stays in the working tree. */
-function createHistory(first: Readonly<Record<string, string>>, ...changes: readonly Tree[]): Repository {
-  const repository = repositoryWith(first);
-  repository.git("remote", "add", "origin", repositoryUrl);
-  for (const [index, change] of changes.entries()) {
-    if (index > 0) repository.commit();
-    for (const [name, text] of Object.entries(change))
-      if (text === undefined) rmSync(path.join(repository.root, name));
-      else repository.write(name, text);
-  }
-  repository.git("update-ref", "refs/remotes/origin/main", "HEAD");
-  return repository;
-}
-
-const check = ({ root }: Repository, format: string) =>
-  cli(`check -R -f . --base HEAD --changed-since HEAD -o ${format}`, {
-    cwd: root,
-    variables: { PATH: [pathWithHelm(), process.env.PATH].join(path.delimiter) },
-  });
-
-/** Lists the actions, gaps and errors, apart from unchanged objects. */
-async function plan(repository: Repository): Promise<readonly string[]> {
-  const { units, findings }: JsonReport = JSON.parse((await check(repository, "json")).stdout);
-  return [
-    ...units.flatMap(({ objects, notChecked }) => [
-      ...objects.flatMap(({ action, object }) => (action === "unchanged" ? [] : `${action} ${object.kind} ${object.name}`)),
-      ...notChecked.map(({ reason }) => reason),
-    ]),
-    ...findings.flatMap(({ severity, code }) => (severity === "error" ? `error ${code}` : [])),
-  ].sort();
-}
-
-const openEditor = (repository: Repository) => editRepository(repository, { settings: { cluster: { connect: "off" } } });
 const list = (...entries: readonly string[]): string => `resources:\n${entries.map((entry) => `  - ${entry}\n`).join("")}`;
 const shop = { "shop/settings.yaml": printObjects(configMap("settings")), "shop/claim.yaml": toYaml(claim("fast")) };
 const shopApplication = application("shop", "shop");

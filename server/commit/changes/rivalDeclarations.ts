@@ -1,0 +1,61 @@
+/** Finds the declarations of one revision that describe the same deployer object, of which a cluster can have only one. */
+import { type ApplyUnit, getRepositoryRelativeName } from "../../repository/deployers/public.ts";
+import { areOtherEnvironments, createRootFinder, looksSetAside } from "../placement/environments.ts";
+import type { UnitTree } from "../selection/unitTree.ts";
+import { listUnitPaths } from "./changedInputs.ts";
+import { getClusterIdentity } from "./namesakes.ts";
+
+export interface Declaration {
+  readonly unit: ApplyUnit;
+  readonly isDeployed: boolean;
+  /** Whether its path says that it is a copy. */
+  readonly isSetAside: boolean;
+  /** Relative to the repository. */
+  readonly roots: readonly string[];
+}
+
+/** Returns a function that lists a unit's own declaration, and then its rivals: they have its name, its cluster and its sources. */
+export function createRivalLister(tree: UnitTree, root: string): (unit: ApplyUnit) => readonly [Declaration, ...Declaration[]] {
+  const findRoots = createRootFinder(tree);
+  const toName = (file: string): string => getRepositoryRelativeName(file, [root]);
+  const identify = (unit: ApplyUnit): string => JSON.stringify([getClusterIdentity(unit), listUnitPaths(unit, root)]);
+  const describe = (unit: ApplyUnit): Declaration => ({
+    unit,
+    isDeployed: isAppliedByDeployer(tree, unit),
+    isSetAside: looksSetAside(toName(unit.declaredAt.file)),
+    roots: findRoots(unit).map(toName),
+  });
+  return (unit) => {
+    const own = describe(unit);
+    // What a deployer applies is in the cluster, whatever else declares it.
+    if (unit.deployer === undefined || own.isDeployed) return [own];
+    const identity = identify(unit);
+    const namesakes = tree.catalog
+      .findDeployedUnitsNamed(unit.name)
+      .filter((other) => other.id !== unit.id && identify(other) === identity);
+    return [own, ...namesakes.map(describe).filter((other) => shareCluster(own, other))];
+  };
+}
+
+/** A folder stands for a cluster. Another folder is for the same one only if it holds copies, or if a deployer has taken the object over. */
+function shareCluster(own: Declaration, other: Declaration): boolean {
+  if (areOtherEnvironments(own.roots.join(), other.roots.join())) return false;
+  return own.roots.some((root) => other.roots.includes(root)) || own.isSetAside !== other.isSetAside || other.isDeployed;
+}
+
+/** The higher the rank, the more likely the cluster has this declaration. */
+export function rankDeclaration({ isDeployed, isSetAside }: Declaration): number {
+  return isDeployed ? 2 : Number(!isSetAside);
+}
+
+/** Lists the units that apply the object which declares this one. */
+export function listAppliers({ catalog }: UnitTree, { parent, declaredAt }: ApplyUnit): readonly ApplyUnit[] {
+  return parent ? [parent] : catalog.findUnitsUsing(declaredAt.file);
+}
+
+/** Whether a deployer or a release applies the unit's deployer object. That may be the unit itself. */
+export function isAppliedByDeployer(tree: UnitTree, unit: ApplyUnit): boolean {
+  return listAppliers(tree, unit).some(
+    ({ deployer, isBootstrap, source }) => deployer !== undefined || isBootstrap || source.kind === "chart",
+  );
+}

@@ -1,0 +1,145 @@
+/** Answers whether anything applies a unit of the head. Only the indexes are read, and only for the units that are asked about. */
+import { getOrCompute } from "../../../shared/fieldpath/collections.ts";
+import { toMountPath, toWorkingTreePath } from "../../io/files/public.ts";
+import { getUnitEntryFile } from "../../repository/catalog/public.ts";
+import { type ApplyUnit, getToolProfile } from "../../repository/deployers/public.ts";
+import type { UnitTree } from "../selection/unitTree.ts";
+import type { FileClosure, Sides } from "./changedInputs.ts";
+import { deploySame, getClusterIdentity } from "./namesakes.ts";
+import { createRivalLister, type Declaration, isAppliedByDeployer, listAppliers, rankDeclaration } from "./rivalDeclarations.ts";
+
+export type UnitUse =
+  /** A deployer applies it, the user has named it, or its repository has no deployer. */
+  | "applied"
+  /** It is or declares a deployer object that no deployer applies, which is how a cluster is bootstrapped. */
+  | "byHand"
+  /** Another declaration of the same deployer object is more likely to be the one in the cluster. */
+  | "superseded"
+  /** A search has found it beside the folders of deployers, none of which reads it. Or it is a deployer object that the change puts out of their reach. */
+  | "unread"
+  /** It only looks new: the change has removed what applied or disabled it. */
+  | "abandoned";
+
+export interface UnitUses {
+  get(unit: ApplyUnit): UnitUse;
+  /** Returns the other declaration of the unit's deployer object with which its objects are counted. */
+  findOriginal(unit: ApplyUnit): ApplyUnit | undefined;
+}
+
+/** Whether a file lies below the folder of a deployer, which does not read it. */
+export function isLeftOutOfSource({ files }: UnitTree, file: string): boolean {
+  const role = files.getRole(file);
+  return role.kind === "manifest" && role.undeployed?.isInSource === true && files.getRules(file)?.manager === undefined;
+}
+
+export function createUnitUses(sides: Sides, changed: FileClosure, findFormerUnit: (unit: ApplyUnit) => ApplyUnit | undefined): UnitUses {
+  const { head, base, revision } = sides;
+  const usesById = new Map<string, UnitUse>();
+  const [listHeadRivals, listBaseRivals] = [createRivalLister(head, revision.root), createRivalLister(base, revision.folder)];
+
+  function getUse(unit: ApplyUnit): UnitUse {
+    return getOrCompute(usesById, unit.id, () => {
+      // Cache an answer first, to end the recursion where deployer objects apply each other.
+      usesById.set(unit.id, "applied");
+      return unit.deployer === undefined ? judgeWithoutDeployer(unit) : judgeDeployer(unit);
+    });
+  }
+
+  function judgeWithoutDeployer(unit: ApplyUnit): UnitUse {
+    if (!getToolProfile(unit).isAssumed) return "applied";
+    if (isAbandonedKustomization(unit)) return "abandoned";
+    if (head.catalog.listDeployedUnits().length === 0) return "applied";
+    const { inputs = [], isRequested } = head.selections.get(unit.id) ?? {};
+    if (isRequested || inputs.length === 0 || inputs.some(({ path, isNamed, isInNamedFolder }) => !path || isNamed || isInNamedFolder))
+      return "applied";
+    return inputs.some(({ path = "" }) => declaresUnitInUse(path)) ? "byHand" : "unread";
+  }
+
+  function declaresUnitInUse(file: string): boolean {
+    return head.files.index.findDeclaredIn(file).some(({ name }) => {
+      const units = head.catalog.findDeployedUnitsNamed(name).filter(({ declaredAt }) => declaredAt.file === file);
+      return units.length === 0 || units.some((unit) => ["applied", "byHand"].includes(getUse(unit)));
+    });
+  }
+
+  /** A kustomization that has lost its deployer, or its last overlay, looks like a new one for kubectl. */
+  function isAbandonedKustomization(unit: ApplyUnit): boolean {
+    if (!getToolProfile(unit).isAssumed || unit.source.kind !== "kustomization" || findFormerUnit(unit) !== undefined) return false;
+    const entryFile = getUnitEntryFile(unit);
+    const formerUsers = base.catalog.findUnitsUsing(toMountPath(revision, entryFile));
+    return formerUsers.some(({ id, deployer }) => deployer !== undefined || (id !== unit.id && !changed.files.has(entryFile)));
+  }
+
+  function judgeDeployer(unit: ApplyUnit): UnitUse {
+    if (unit.declaration?.isLive) return "applied";
+    const former = findFormerUnit(unit);
+    if (former === undefined && isAbandonedDeployer(unit)) return "abandoned";
+    if (isAppliedByDeployer(head, unit)) {
+      const parentUse = unit.parent?.deployer && getUse(unit.parent);
+      return parentUse === "superseded" || (parentUse === "unread" && former === undefined) ? parentUse : "applied";
+    }
+    if (former === undefined && (hasLeftDeployer(unit) || isLeftOutOfSource(head, unit.declaredAt.file))) return "unread";
+    // The change may have moved the declaration that is in use away from its copy, so the rivals of the base count too.
+    return isOutranked(listHeadRivals(unit)) || (former !== undefined && isOutranked(listBaseRivals(former))) ? "superseded" : "byHand";
+  }
+
+  /** A deployer object that is no longer listed looks like one that is applied by hand. */
+  function isAbandonedDeployer(unit: ApplyUnit): boolean {
+    const appliers = listAppliers(head, unit);
+    const isAbandoned = (applier: ApplyUnit): boolean =>
+      applier.deployer === undefined ? isAbandonedKustomization(applier) : getUse(applier) === "abandoned";
+    if (appliers.length > 0) return appliers.every((applier) => head.selections.has(applier.id) && isAbandoned(applier));
+    const formerFile = toMountPath(revision, unit.declaredAt.file);
+    return (
+      base.files.index.findDisablingKustomization(formerFile) !== undefined ||
+      base.catalog.findUnitsUsing(formerFile).some(({ deployer }) => deployer !== undefined)
+    );
+  }
+
+  /** Whether the change moves the deployer object, as it is, out of the reach of the deployer that applied it. */
+  function hasLeftDeployer(unit: ApplyUnit): boolean {
+    const remainingFiles = new Set(head.catalog.findDeployedUnitsNamed(unit.name).map(({ declaredAt }) => declaredAt.file));
+    const isSelfApplying = (former: ApplyUnit): boolean =>
+      listAppliers(base, former).some(({ id, isBootstrap }) => isBootstrap || id === former.id);
+    return base.catalog
+      .findDeployedUnitsNamed(unit.name)
+      .filter(({ declaredAt }) => !remainingFiles.has(toWorkingTreePath(revision, declaredAt.file)))
+      .some(
+        (former) =>
+          getClusterIdentity(former) === getClusterIdentity(unit) &&
+          deploySame(unit, former) &&
+          isAppliedByDeployer(base, former) &&
+          !isSelfApplying(former),
+      );
+  }
+
+  /** Of two declarations that are otherwise equal, the one that somebody edits is in use. One whose file is deleted is not. */
+  function isOutranked([own, ...rivals]: readonly [Declaration, ...Declaration[]]): boolean {
+    const getFile = ({ unit }: Declaration): string => toWorkingTreePath(revision, unit.declaredAt.file);
+    const isEdited = (declaration: Declaration): boolean => revision.changedFiles.includes(getFile(declaration));
+    const remaining = rivals.filter((rival) => head.files.index.findDeclaredIn(getFile(rival)).length > 0);
+    return remaining.some(
+      (rival) => (rankDeclaration(rival) - rankDeclaration(own) || Number(isEdited(rival)) - Number(isEdited(own))) > 0,
+    );
+  }
+
+  function findOriginal(unit: ApplyUnit): ApplyUnit | undefined {
+    const { name, deployer, parent, declaredAt } = unit;
+    if (deployer === undefined) return undefined;
+    // Each declaration of a parent has its own instance of the children.
+    const originalParent = parent && findOriginal(parent);
+    if (originalParent !== undefined)
+      return head.catalog
+        .findDeployedUnitsNamed(name)
+        .find(
+          (other) =>
+            other.parent?.id === originalParent.id &&
+            other.declaredAt.file === declaredAt.file &&
+            getClusterIdentity(other) === getClusterIdentity(unit),
+        );
+    const [first] = listHeadRivals(unit).toSorted((a, b) => rankDeclaration(b) - rankDeclaration(a) || (a.unit.id < b.unit.id ? -1 : 1));
+    return first?.unit === unit ? undefined : first?.unit;
+  }
+
+  return { get: getUse, findOriginal };
+}

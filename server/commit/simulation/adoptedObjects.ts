@@ -1,0 +1,64 @@
+/** An object that the base has outside of any deployer may have been applied by hand, so it is not known to be new where it turns up. */
+import { getOrCompute, groupBy, memoize } from "../../../shared/fieldpath/collections.ts";
+import type { ObjectKey } from "../../io/cluster/ports.ts";
+import { toMountPath } from "../../io/files/public.ts";
+import { getRepositoryRelativeName, isProjectKind } from "../../repository/deployers/public.ts";
+import type { Plan, PlannedObject } from "../../unit/types/public.ts";
+import { hasWrittenObjects } from "../changes/buildRecords.ts";
+import type { Sides } from "../changes/changedInputs.ts";
+import { listDifferences, type ObjectVersion, readWrittenObjects } from "../changes/objectVersions.ts";
+import { isLeftOutOfSource } from "../changes/unitUse.ts";
+import { areOtherEnvironments, looksSetAside } from "../placement/environments.ts";
+
+/** Withdraws the creation of an object that the change moves here from such a file, and of a project or deployer object whose file a deployer takes over. */
+export function settleAdoptedObjects(plan: Plan, sides: Sides): Plan {
+  const toName = (file: string): string => getRepositoryRelativeName(file, [sides.revision.root]);
+
+  const formerObjectsByFile = new Map<string, readonly ObjectVersion[]>();
+  const readTakenOver = (file: string): readonly ObjectVersion[] =>
+    getOrCompute(formerObjectsByFile, file, () => readUndeployedObjects(sides, file));
+
+  function findOrigin({ object, file }: PlannedObject): string | undefined {
+    const isUsuallyByHand = isProjectKind(object.kind) || sides.head.files.index.findDeclaredIn(file).length > 0;
+    const takenOver = isUsuallyByHand && plan.unit.deployer !== undefined ? readTakenOver(file) : [];
+    const origins = [...takenOver, ...(indexDepartedObjects(sides).get(getName(object)) ?? [])].flatMap((origin) => {
+      const namespaces = new Set([origin.key.namespace, object.namespace].flatMap((namespace) => namespace ?? []));
+      return getName(origin.key) === getName(object) && namespaces.size <= 1 ? toName(origin.file ?? "") : [];
+    });
+    return origins.find((name) => !looksSetAside(name) && !areOtherEnvironments(name, toName(file)));
+  }
+
+  function settle(planned: PlannedObject): PlannedObject {
+    const origin = planned.action === "create" && planned.hook === undefined ? findOrigin(planned) : undefined;
+    if (origin === undefined) return planned;
+    const reason = `it exists already if ${origin} was applied by hand`;
+    const notChecked = { cause: "unknown-applier", reason, nextStep: "Check it against the cluster" } as const;
+    return { ...planned, action: "notChecked", verdict: "undecided", notChecked, notJudged: [reason], differsFromBase: true };
+  }
+  return { ...plan, objects: plan.objects.map(settle) };
+}
+
+/** Indexes the objects that the changed files lose. */
+const indexDepartedObjects = memoize((sides: Sides) => {
+  const departed = sides.revision.changedFiles.flatMap((file) => {
+    const former = readUndeployedObjects(sides, file);
+    const current = former.length === 0 ? [] : readWrittenObjects(sides.head.inputTexts.get(file) ?? "", file);
+    return listDifferences(former, current).flatMap(([, { before, after }]) => (after.length === 0 ? before : []));
+  });
+  return groupBy(departed, ({ key }) => getName(key));
+});
+
+/** Reads the base's version of a manifest, unless a deployer applies that or leaves it out. */
+function readUndeployedObjects({ base, revision }: Sides, file: string): readonly ObjectVersion[] {
+  const formerFile = toMountPath(revision, file);
+  const isUndeployed =
+    hasWrittenObjects(base, formerFile) &&
+    !isLeftOutOfSource(base, formerFile) &&
+    base.files.index.findDisablingKustomization(formerFile) === undefined &&
+    base.catalog.findUnitsUsing(formerFile).every(({ deployer }) => deployer === undefined);
+  return isUndeployed ? readWrittenObjects(base.inputTexts.get(formerFile) ?? "", file) : [];
+}
+
+function getName({ kind, name }: ObjectKey): string {
+  return `${kind} ${name}`;
+}

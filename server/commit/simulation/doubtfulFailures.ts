@@ -1,0 +1,76 @@
+/** Without a cluster, nothing proves that a unit is applied. Where that is in doubt, its failure is a warning: "will fail if it is deployed". */
+import { rewordFinding } from "../../../shared/ownership/finding.ts";
+import { undeployedFile } from "../../checks/rules/public.ts";
+import { isUnitFailure } from "../../unit/plan/public.ts";
+import type { Gap, Plan, PlanFinding, PlannedObject, PredictedUnit } from "../../unit/types/public.ts";
+import type { UnitUse } from "../changes/unitUse.ts";
+import { explainDoubt, hasKnownManager } from "./unreadChanges.ts";
+
+export interface DoubtContext {
+  readonly use: UnitUse;
+  /** Whether the change leaves an object as it is. */
+  isUntouched(planned: PlannedObject): boolean;
+  isChanged(file: string): boolean;
+  /** Whether any kustomization or deployer reads a file. */
+  isRead(file: string): boolean;
+}
+
+/**
+ * Takes failing objects out of scope: all of a deployer object that is superseded or unread, those that the source above them leaves out, and those that no deployer
+ * reads and the change does not touch. A syntax error in such a file becomes a gap.
+ */
+export function settleObjectFailures(plan: PredictedUnit, { use, isUntouched, isChanged, isRead }: DoubtContext): PredictedUnit {
+  const { unit, objects, leftOut } = plan;
+  const isPlain = unit.source.kind === "files";
+  if (!(use === "superseded" || use === "unread" || (use === "byHand" && isPlain))) return plan;
+  function settle(planned: PlannedObject): PlannedObject {
+    if (planned.action !== "fail") return planned;
+    const { states: _, ...withoutStates } = planned;
+    const { file, findings } = planned;
+    const isLeftOut = isPlain && findings.some(({ code }) => code === undeployedFile.code);
+    const isUnapplied = unit.deployer !== undefined || isLeftOut || (isUntouched(planned) && !(isPlain && isRead(file)));
+    if (!isUnapplied || hasKnownManager(unit, planned)) return planned;
+    return {
+      ...withoutStates,
+      action: "outOfScope",
+      notChecked: explainDoubt(unit, use),
+      findings: findings.map(toConditionalWarning),
+      ...(!isPlain && !isUntouched(planned) && { differsFromBase: true }),
+    };
+  }
+  const unparsed = new Set(leftOut.filter(({ broken, file }) => broken && isPlain && !isChanged(file) && !isRead(file)));
+  const gaps = [...unparsed].map(({ file, range, reason }): Gap => ({ cause: "invalid-input", reason, file, range, isPreexisting: true }));
+  return { ...plan, objects: objects.map(settle), leftOut: leftOut.filter((one) => !unparsed.has(one)), gaps: [...plan.gaps, ...gaps] };
+}
+
+/**
+ * Turns the failure of a whole unit into a warning and a gap, if its deployer object is superseded or unread. So it does for a leftover: a deployer object that
+ * nothing applies or edits, and that pointed at something missing in the base too.
+ */
+export function settleUnitFailures(plan: Plan, { use, isChanged }: DoubtContext, oldErrors: ReadonlySet<PlanFinding>): Plan {
+  const { deployer, declaredAt } = plan.unit;
+  const failures = plan.findings.filter(isUnitFailure);
+  const isLeftover = (failure: PlanFinding): boolean =>
+    use === "byHand" && oldErrors.has(failure) && failure.file === declaredAt.file && !isChanged(failure.file);
+  const isInDoubt = (failure: PlanFinding): boolean =>
+    failure.verdict === "fails" && (use === "superseded" || use === "unread" || isLeftover(failure));
+  if (deployer === undefined || failures.length === 0 || !failures.every(isInDoubt)) return plan;
+  const nextStep = "Correct it if it is applied, and otherwise delete it";
+  const { decision: _, ...undecided } = plan;
+  return {
+    ...undecided,
+    findings: plan.findings.map((finding) =>
+      oldErrors.has(finding) ? { ...toConditionalWarning(finding), isPreexisting: true } : toConditionalWarning(finding),
+    ),
+    gaps: [
+      ...plan.gaps,
+      ...failures.map(({ detail: reason, file, range }): Gap => ({ cause: "render-failed", reason, nextStep, file, range })),
+    ],
+  };
+}
+
+function toConditionalWarning<F extends PlanFinding>(finding: F): F {
+  if (finding.verdict !== "fails") return finding;
+  const conditional = rewordFinding(finding, { verdict: "failsIf", detail: `if it is deployed: ${finding.detail}` });
+  return finding.severity === "error" ? { ...conditional, severity: "warning" } : conditional;
+}
