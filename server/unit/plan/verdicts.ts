@@ -2,7 +2,7 @@
 
 import { formatCount, formatList } from "../../../shared/ownership/words.ts";
 import type { ApplyExtent, Plan, PlannedObject } from "../types/plan.ts";
-import { isDeferred } from "./fate.ts";
+import { isDeferred, isUncertain } from "./fate.ts";
 import { formatActionCounts, listFindings, rankByUrgency, type Summary, summarize } from "./summary.ts";
 
 /** States a summary in a few words, such as "2 apply conflicts", "1 to create, 1 not checked" or "no change". */
@@ -91,6 +91,7 @@ export function describeObjectVerdict(planned: PlannedObject, plans: readonly Pl
   const { action, extent } = planned;
   const apply = isDeferred(planned) ? "A later apply" : "Apply";
   const subject = unitName === undefined ? apply : `${apply} of ${unitName}`;
+  const mood = isUncertain(planned) ? "may" : "would";
   switch (action) {
     case "fail": {
       const counts = extent === undefined ? [] : listFailureCounts(extent);
@@ -99,9 +100,9 @@ export function describeObjectVerdict(planned: PlannedObject, plans: readonly Pl
     case "create":
       return `${subject} would create it`;
     case "delete":
-      return `${subject} would delete it`;
+      return `${subject} ${mood} delete it`;
     case "replace":
-      return `${subject} would delete it and create it again`;
+      return `${subject} ${mood} delete it and create it again`;
     case "update":
       if (extent === undefined || extent.fields === 0) return `${subject} would change it`;
       return `${subject} would change ${formatCount(extent.fields, "field")}${planned.restartsPods ? " and restart pods" : ""}`;
