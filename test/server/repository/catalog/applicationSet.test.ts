@@ -15,6 +15,7 @@ test.each([
   ["{{ with .map }}{{ .a }}{{ $.on }}{{ end }}", "1true"],
   ["values:{{ .map | toYaml | nindent 2 }}\n{{ toYaml .list | indent 1 }}", "values:\n  b: 2\n  a: 1\n - a\n - b"],
   ["{{ indent 999999 .name }}", undefined],
+  ['{{ get .map "a" }}-{{ get . "missing" }}-{{ get . "missing" | default "HEAD" }}', "1--HEAD"],
   ["{{ .missing }}", undefined],
   ["{{ .name | sha256sum }}", undefined],
   ["{{ if .on }}", undefined],

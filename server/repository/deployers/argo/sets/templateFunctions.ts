@@ -26,6 +26,7 @@ export const templateFunctions: ReadonlyMap<string, TemplateFunction> = new Map(
       typeof condition === "boolean" ? (condition ? valueIfTrue : valueIfFalse) : undefined,
     index: ([value = null, ...keys]) => keys.reduce(lookUpChild, value),
     dig: (args) => args.slice(0, -2).reduce(lookUpChild, args.at(-1) ?? null) ?? args.at(-2),
+    get: ([map, key]) => (isMap(map) && typeof key === "string" ? (map.has(key) ? map.get(key) : "") : undefined),
     hasKey: ([map, key]) => (isMap(map) ? map.has(String(key)) : undefined),
     first: ([list]) => (isList(list) ? list[0] : undefined),
     last: ([list]) => (isList(list) ? list.at(-1) : undefined),
