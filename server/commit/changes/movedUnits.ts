@@ -9,7 +9,8 @@ import type { Sides } from "./changedInputs.ts";
 
 /**
  * Returns the former unit by the ID of each moved one. Two units match if a file that only the one has equals a file that only the other
- * has, and neither matches a further unit. `findFormerByPath` finds the units that stayed in their place.
+ * has, and neither matches a further unit. Of several that have such a file, as overlays have those of their base, a folder name that only
+ * one on each side has decides. `findFormerByPath` finds the units that stayed in their place.
  */
 export function matchMovedUnits(
   { head, base, revision }: Sides,
@@ -31,13 +32,20 @@ export function matchMovedUnits(
   const removedByText = groupByEachKey(removedSelections, (selection) =>
     listOwnTexts(selection, (file) => head.inputTexts.has(toWorkingTreePath(revision, file))),
   );
+  const indexByFolderName = (selections: readonly UnitSelection[]) => groupByEachKey(selections, ({ unit }) => unit.name.split("/"));
+  const [newByFolderName, removedByFolderName] = [indexByFolderName(newSelections), indexByFolderName(removedSelections)];
+  const listNamesakes = ({ unit }: UnitSelection): readonly UnitSelection[] =>
+    unit.name.split("/").flatMap((name) => {
+      const removed = removedByFolderName.get(name) ?? [];
+      return removed.length === 1 && newByFolderName.get(name)?.length === 1 ? removed : [];
+    });
   const matches = newSelections.flatMap((selection) => {
     if (removedByText.size === 0 || findFormerByPath(selection.unit) !== undefined) return [];
     const texts = listOwnTexts(selection, (file) => base.inputTexts.has(toMountPath(revision, file)));
-    // The overlays of a moved folder share the texts of their base, which therefore tell nothing.
-    const [former, other] = new Set(
-      texts.map((text) => removedByText.get(text) ?? []).flatMap((group) => (group.length === 1 ? group : [])),
-    );
+    const groups = texts.map((text) => removedByText.get(text) ?? []);
+    const byText = groups.flatMap((group) => (group.length === 1 ? group : []));
+    const sharesText = (removed: UnitSelection): boolean => groups.some((group) => group.includes(removed));
+    const [former, other] = new Set(byText.length > 0 ? byText : listNamesakes(selection).filter(sharesText));
     return former === undefined || other !== undefined ? [] : { id: selection.unit.id, former: former.unit };
   });
   const matchesByFormer = groupByEachKey(matches, ({ former }) => [former]);

@@ -142,9 +142,14 @@ export function throwInputError(code: RenderProblem["code"], reason: string, at:
   throw new RenderError(code, reason, typeof at === "string" ? at : locateValueOnly(at), { nextStep, failure });
 }
 
+const maxQuotedLength = 200;
+
 export function throwReadError(error: unknown, referrer: LocatedValue | undefined, file: string): never {
   const failure = isMissingFileError(error) ? { missingPath: file } : undefined;
-  throwInputError("broken", `${path.basename(file)} ${describeReadError(error)}`, referrer ?? file, failure);
+  // An entry that is indented too far continues the one above it, and only the whole of it shows that.
+  const entry = typeof referrer?.value === "string" ? referrer.value : "";
+  const name = entry.includes(" - ") && entry.length <= maxQuotedLength ? `"${entry}"` : path.basename(file);
+  throwInputError("broken", `${name} ${describeReadError(error)}`, referrer ?? file, failure);
 }
 
 function isMissingFileError(error: unknown): boolean {

@@ -316,3 +316,49 @@ describe("the comment", () => {
     expect(stdout).toContain("` web/values.yaml (deleted) `<br>` no known release takes this values file `");
   });
 });
+
+test("overlays that move with their base and are edited keep their objects", async () => {
+  const overlay = (stage: string, base: string): string => `namespace: ${stage}\n${list(base)}`;
+  const base = (folder: string, exists: boolean): Tree => ({
+    [`${folder}/kustomization.yaml`]: exists ? list("settings.yaml") : undefined,
+    [`${folder}/settings.yaml`]: exists ? printObjects(configMap("settings")) : undefined,
+  });
+  const before = Object.fromEntries(
+    ["east", "west"].map((stage) => [`overlays/${stage}/kustomization.yaml`, overlay(stage, "../../base")]),
+  );
+  const moved = ["east", "west", "north"].map((stage) => [`stages/${stage}/shop/kustomization.yaml`, overlay(stage, "../../../shop")]);
+  const repository = createHistory({ ...before, ...base("base", true) } as Record<string, string>, {
+    ...Object.fromEntries(Object.keys(before).map((name) => [name, undefined])),
+    ...base("base", false),
+    ...base("shop", true),
+    ...Object.fromEntries(moved),
+  });
+  expect((await plan(repository)).filter((line) => line.startsWith("create"))).toEqual(["create ConfigMap settings"]);
+});
+
+describe("under a Flux Kustomization that has not built since a slip in its list", () => {
+  const before = {
+    ...shop,
+    "cluster/root.yaml": toYaml(fluxKustomization("root", "./cluster")),
+    "cluster/kustomization.yaml": list("root.yaml"),
+  };
+  const slip = { "cluster/kustomization.yaml": `${list("root.yaml")}   - shop.yaml\n` };
+
+  test("the error quotes the entry that the slip has made", async () => {
+    expect((await check(createHistory(before, slip), "text")).stdout).toContain('"root.yaml - shop.yaml" is not there');
+  });
+
+  test("a release that was added meanwhile is new, and overwrites nobody's fields", async () => {
+    const printRelease = (version: string): string =>
+      printObjects(
+        createObject("helm.toolkit.fluxcd.io/v2", "HelmRelease", "web", {
+          spec: { interval: "1h", chart: { spec: { chart: "web", version, sourceRef: { kind: "HelmRepository", name: "charts" } } } },
+        }),
+      );
+    const tree = { "cluster/system/root.yaml": before["cluster/root.yaml"], "cluster/system/kustomization.yaml": list("root.yaml") };
+    const broken = { "cluster/system/kustomization.yaml": list("root.yaml", "missing.yaml"), "cluster/web.yaml": printRelease("1.0.0") };
+    const repository = createHistory(tree, broken, { "cluster/web.yaml": printRelease("2.0.0") });
+    expect((await check(repository, "text")).stdout).not.toContain("takes-over");
+    expect(await plan(repository)).toContain("create HelmRelease web");
+  });
+});
