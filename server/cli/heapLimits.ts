@@ -8,7 +8,7 @@ let isHeapLarge = false;
 /** For a run with thousands of files. */
 export function limitHeapGrowth(): void {
   isHeapLarge = true;
-  setFlagsFromString("--heap-growing-percent=15");
+  setFlagsFromString("--heap-growing-percent=30");
 }
 
 export function limitHeapOfLongRun(): void {

@@ -7,7 +7,7 @@ import type { Impersonation } from "../io/cluster/config/impersonation.ts";
 import type { Cluster } from "../io/cluster/ports.ts";
 import { allowBlockingReads, readStream } from "../io/files/public.ts";
 import { cleanUpOnSignals } from "../io/process/exitHandlers.ts";
-import { delayOptimizingCompiler } from "./compilerFlags.ts";
+import { delayOptimizingCompiler, resumeOptimizingCompiler } from "./compilerFlags.ts";
 import { failWith } from "./exitCode.ts";
 import { limitHeapGrowth, limitHeapOfLongRun } from "./heapLimits.ts";
 import { describeUnreadable, maxInputBytes, noSuchFileMessage } from "./inputs.ts";
@@ -32,7 +32,10 @@ const environment: Omit<CliEnvironment, "cwd"> = {
   stderr: (text) => process.stderr.write(text),
   stdin: () => readStream(process.stdin, maxInputBytes),
   now: Date.now,
-  limitHeapGrowth,
+  prepareForLargeRun() {
+    limitHeapGrowth();
+    resumeOptimizingCompiler();
+  },
   cluster: loadCluster,
   version: readInstalledVersion,
 };

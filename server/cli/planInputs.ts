@@ -169,7 +169,7 @@ async function planWithRevisions(
     displayNamesByPath.get(file) ?? (path.isAbsolute(file) ? path.relative(cwd, file) || "." : file);
 
   const isLargeRun = inputs.length > largeRunFileCount || inputs.reduce((sum, { text }) => sum + text.length, 0) > largeRunLength;
-  if (isLargeRun && options.changedSince === undefined) environment.limitHeapGrowth?.();
+  if (isLargeRun && options.changedSince === undefined) environment.prepareForLargeRun?.();
   const toUnitRequest = async (baseInputs: readonly InputFileText[] = []): Promise<NarrowedInputs["request"]> => ({
     only: unit,
     whole: request.whole === true,
