@@ -1,6 +1,7 @@
 /**
  * Recognizes a change of only documents, CI workflows and other tools' hidden files that no unit can read. Finding a repository's units can
- * take dozens of runs of Helm on each side, so this is decided from the head's indexes and texts alone. In doubt, the revisions are compared as usual.
+ * take dozens of runs of Helm on each side, so this is decided from the head's indexes and texts alone. In doubt, the revisions are
+ * compared as usual.
  */
 
 import path from "node:path";

@@ -15,7 +15,10 @@ export type UnitUse =
   | "byHand"
   /** Another declaration of the same deployer object is more likely to be the one in the cluster. */
   | "superseded"
-  /** A search has found it beside the folders of deployers, none of which reads it. Or it is a deployer object that the change puts out of their reach. */
+  /**
+   * A search has found it beside the folders of deployers, none of which reads it. Or it is a deployer object that the change puts out of
+   * their reach.
+   */
   | "unread"
   /** It only looks new: the change has removed what applied or disabled it. */
   | "abandoned";

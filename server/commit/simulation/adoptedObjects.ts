@@ -10,7 +10,10 @@ import { listDifferences, type ObjectVersion, readWrittenObjects } from "../chan
 import { isLeftOutOfSource } from "../changes/unitUse.ts";
 import { areOtherEnvironments, looksSetAside } from "../placement/environments.ts";
 
-/** Withdraws the creation of an object that the change moves here from such a file, and of a project or deployer object whose file a deployer takes over. */
+/**
+ * Withdraws the creation of an object that the change moves here from such a file, and of a project or deployer object whose file a
+ * deployer takes over.
+ */
 export function settleAdoptedObjects(plan: Plan, sides: Sides): Plan {
   const toName = (file: string): string => getRepositoryRelativeName(file, [sides.revision.root]);
 

@@ -1,4 +1,7 @@
-/** Without a cluster, nothing proves that a unit is applied. Where that is in doubt, its failure is a warning: "will fail if it is deployed". */
+/**
+ * Without a cluster, nothing proves that a unit is applied. Where that is in doubt, its failure is a warning: "will fail if it is
+ * deployed".
+ */
 import { rewordFinding } from "../../../shared/ownership/finding.ts";
 import { undeployedFile } from "../../checks/rules/public.ts";
 import { isUnitFailure } from "../../unit/plan/public.ts";
@@ -16,8 +19,8 @@ export interface DoubtContext {
 }
 
 /**
- * Takes failing objects out of scope: all of a deployer object that is superseded or unread, those that the source above them leaves out, and those that no deployer
- * reads and the change does not touch. A syntax error in such a file becomes a gap.
+ * Takes failing objects out of scope: all of a deployer object that is superseded or unread, those that the source above them leaves out,
+ * and those that no deployer reads and the change does not touch. A syntax error in such a file becomes a gap.
  */
 export function settleObjectFailures(plan: PredictedUnit, { use, isUntouched, isChanged, isRead }: DoubtContext): PredictedUnit {
   const { unit, objects, leftOut } = plan;
@@ -44,8 +47,8 @@ export function settleObjectFailures(plan: PredictedUnit, { use, isUntouched, is
 }
 
 /**
- * Turns the failure of a whole unit into a warning and a gap, if its deployer object is superseded or unread. So it does for a leftover: a deployer object that
- * nothing applies or edits, and that pointed at something missing in the base too.
+ * Turns the failure of a whole unit into a warning and a gap, if its deployer object is superseded or unread. So it does for a leftover: a
+ * deployer object that nothing applies or edits, and that pointed at something missing in the base too.
  */
 export function settleUnitFailures(plan: Plan, { use, isChanged }: DoubtContext, oldErrors: ReadonlySet<PlanFinding>): Plan {
   const { deployer, declaredAt } = plan.unit;

@@ -161,24 +161,29 @@ export function createParsedFileCache<T>({
       nextCache.set(file, parsedFile);
       remainingBytes -= parsedFile.size;
     }
+    let lastTurnAt = performance.now();
+    const isTurnDue = (): boolean => nextCache.size % 8 === 0 && performance.now() - lastTurnAt >= maxBlockingMs;
+    /** The CLI's blocking reads never return to the event loop, where builds wait to start. */
+    async function giveTurn(): Promise<void> {
+      await setImmediate();
+      lastTurnAt = performance.now();
+    }
     /** The files that need waiting for. They are read before the next one that does not, so that the cache keeps the order. */
     const pendingFiles: string[] = [];
     async function readPendingFiles(): Promise<void> {
-      // Files that were read concurrently may have used up the budget.
-      for await (const { file, first } of mapConcurrently(pendingFiles.splice(0), maxConcurrentReads, readWithinBudget))
+      for await (const { file, first } of mapConcurrently(pendingFiles.splice(0), maxConcurrentReads, readWithinBudget)) {
+        // Files that were read concurrently may have used up the budget.
         add(file, first !== undefined && first.size > remainingBytes ? await readAndParse(file, allowedRoots, remainingBytes) : first);
+        if (first !== undefined && isTurnDue()) await giveTurn();
+      }
     }
-    let lastTurnAt = performance.now();
     for (const file of files) {
       const parsedFile = allowedRoots === undefined ? parseWithoutWaiting(file, Math.min(maxBytes, remainingBytes)) : undefined;
       if (parsedFile !== undefined && pendingFiles.length > 0) await readPendingFiles();
       if (parsedFile !== undefined && parsedFile.size <= remainingBytes) add(file, parsedFile);
       // Most candidates for an optional file, such as a Chart.yaml in each folder, do not exist.
       else if (!isKnownToBeMissing(file)) pendingFiles.push(file);
-      // The CLI's blocking reads never return to the event loop, where builds wait to start.
-      if (parsedFile === undefined || nextCache.size % 32 !== 0 || performance.now() - lastTurnAt < maxBlockingMs) continue;
-      await setImmediate();
-      lastTurnAt = performance.now();
+      if (parsedFile !== undefined && isTurnDue()) await giveTurn();
     }
     await readPendingFiles();
     const previousCache = cache;
