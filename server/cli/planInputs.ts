@@ -177,11 +177,12 @@ async function planWithRevisions(
     shard: options.shard,
   });
   const readAgain = async (groups: readonly FolderGroup[]): Promise<NarrowedInputs> => {
-    const found = await screenInputs(await searchInputsAgain(options, environment, listGroupFolders(groups)));
+    const folders = listGroupFolders(groups);
+    const found = await screenInputs(await searchInputsAgain(options, environment, folders));
     const moreInputs = found.inputs.filter(({ text }) => !isSavedCluster(text));
     for (const { name, path = name } of moreInputs) displayNamesByPath.set(path, name);
     leftOutGroups = groups;
-    return { leftOutGroups, inputs: moreInputs, request: await toUnitRequest(await base?.searchAgain(listGroupFolders(groups))) };
+    return { leftOutGroups, inputs: moreInputs, request: await toUnitRequest(await base?.searchAgain(folders)) };
   };
   const plans: Plan[] = [];
   const [unaffectedPlans, plansOfOldFindings]: [Plan[], Plan[]] = [[], []];

@@ -148,7 +148,7 @@ export function createBaseComparison(sides: Sides, changes: UnitChanges, findClu
     return withNote(marked, `${own} declares ${plan.unit.name} as ${other} does, so their common changes are counted once`);
   }
 
-  /** Withdraws what a plan claims only because the base stands in for the cluster, and tells its old problems from the new. */
+  /** Withdraws what a plan claims only because the cluster is simulated from the base, and tells its old problems from the new. */
   async function settleSimulatedPlan(checked: Plan, planBase: BackstopContext["planBase"]): Promise<Plan> {
     const withoutGuesses = settleUnreadCreations(await settleRepeatedChanges(checked, head, changes), head, changes);
     const plan = markDuplicate(settleAdoptedObjects(withoutGuesses, sides));

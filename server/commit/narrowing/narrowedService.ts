@@ -3,10 +3,9 @@
  * matter, it is made again with those, and in the end with all. Nothing has been planned or printed by then.
  */
 import type { ApplyUnit } from "../../repository/deployers/public.ts";
-import { createSharedHelmRuns, createSharedKustomizeOutputs } from "../../repository/render/public.ts";
 import type { InputFileText, OwnershipService } from "../../unit/types/public.ts";
 import { openOwnershipService } from "../planner/factory.ts";
-import type { WorkspaceOptions } from "../planner/workspaces.ts";
+import { type WorkspaceOptions, withSharedOutputs } from "../planner/workspaces.ts";
 import { listRelatedGroups } from "./relatedGroups.ts";
 import { type FolderGroup, listGroupFolders } from "./separateGroups.ts";
 
@@ -25,7 +24,7 @@ export async function openServiceWithUnits(
   firstInputs: NarrowedInputs,
   readAgain: (leftOutGroups: readonly FolderGroup[]) => Promise<NarrowedInputs>,
 ): Promise<{ readonly service: OwnershipService; readonly units: readonly ApplyUnit[] }> {
-  const catalog = { sharedOutputs: createSharedKustomizeOutputs(), sharedHelmRuns: createSharedHelmRuns(), ...options.catalog };
+  const catalog = withSharedOutputs(options.catalog);
   for (let [round, narrowed] = [1, firstInputs]; ; round++) {
     const { leftOutGroups, inputs, request } = narrowed;
     const disk = { ...options.disk, unindexedFolders: listGroupFolders(leftOutGroups) };

@@ -109,7 +109,7 @@ export async function simulateBase(sides: Sides, changes: UnitChanges): Promise<
       const object = ownObjects.get(id) ?? objectsById.get(id)?.find(({ applied }) => isInSameCluster(applied))?.object;
       const candidates = unitsByControllerId.get(id) ?? [];
       const { controller } = candidates.find((other) => other === own) ?? candidates.find(hasSameRoot) ?? {};
-      // What a parent without a build would have made of a child's written object is not known. With a note, an earlier build stands in.
+      // What a parent without a build would have made of a child's written object is not known. With a note, the build is an earlier commit's.
       const isUnbuilt = own !== undefined && (own.outcome !== "built" || own.note !== undefined);
       if (object === undefined && isUnbuilt && controller !== own.controller) return undefined;
       // The written object lacks defaults and tracking labels, which would look like changes to the unit that applies it.
