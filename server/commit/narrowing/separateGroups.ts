@@ -39,7 +39,9 @@ export async function findSeparateGroups(
 ): Promise<readonly FolderGroup[]> {
   const { changedFiles } = revision;
   if (changedFiles.length > maxChangedFiles || !revision.isComplete) return [];
-  const foldersByPath = new Map((await scanKustomizeFolders(revision, minFolders)).map((folder) => [folder.path, folder]));
+  const changedInputs = changedFiles.filter((file) => !hasDocumentationName(getRepositoryRelativeName(file, [revision.root])));
+  if (changedInputs.length === 0) return [];
+  const foldersByPath = new Map((await scanKustomizeFolders(revision, minFolders, changedInputs)).map((folder) => [folder.path, folder]));
   const findFolder = (target: string): KustomizeFolder | undefined =>
     foldersByPath.get(target) ?? (path.dirname(target) === target ? undefined : findFolder(path.dirname(target)));
   const neighboursByFolder = new Map<KustomizeFolder, KustomizeFolder[]>();
@@ -59,9 +61,9 @@ export async function findSeparateGroups(
   const changedFolders = new Set<KustomizeFolder>();
   for (const file of changedFiles) {
     const folder = findFolder(file);
-    if (folder === undefined && hasDocumentationName(getRepositoryRelativeName(file, [revision.root]))) continue;
+    if (folder === undefined) continue;
     const formerText = await readTextFile(toMountPath(revision, file), maxFileBytes).catch(() => "");
-    if (folder === undefined || mayDeclareUnits(formerText, file)) return [];
+    if (mayDeclareUnits(formerText, file)) return [];
     changedFolders.add(folder);
     if (kustomizationNames.includes(path.basename(file))) connect(folder, file, formerText);
   }

@@ -36,15 +36,23 @@ const maxFileBytes = 1024 * 1024;
 const maxTotalLength = 64 * 1024 * 1024;
 const vendorSegment = `${path.sep}vendor${path.sep}`;
 
-/** Returns none if any kustomization may have been missed, and reads nothing if there are fewer than `minCount`. */
-export async function scanKustomizeFolders(revision: Revision, minCount: number): Promise<readonly KustomizeFolder[]> {
+/**
+ * Returns none if any kustomization may have been missed. Reads nothing and returns none if there are fewer than `minCount`, or if one of
+ * `requiredFiles` lies outside of them.
+ */
+export async function scanKustomizeFolders(
+  revision: Revision,
+  minCount: number,
+  requiredFiles: readonly string[],
+): Promise<readonly KustomizeFolder[]> {
   const namesByFolder = await listWorkingTree(revision);
   const foldersByTop = groupByOutermostKustomization(namesByFolder);
   const tops = [...foldersByTop.keys()].filter((top) => top !== undefined);
-  if (tops.length < minCount) return [];
+  const otherFolders = new Set(foldersByTop.get(undefined));
+  if (tops.length < minCount || requiredFiles.some((file) => otherFolders.has(path.dirname(file)))) return [];
   const topsByParent = groupBy(tops, path.dirname);
   const parentsOfParents = [...topsByParent.keys()].map(path.dirname);
-  const mixedFolders = collectReachable([...(foldersByTop.get(undefined) ?? []), ...parentsOfParents], (folder) => [path.dirname(folder)]);
+  const mixedFolders = collectReachable([...otherFolders, ...parentsOfParents], (folder) => [path.dirname(folder)]);
   const foldersWithLinks = new Set(revision.links.map(path.dirname));
   const results: KustomizeFolder[] = [];
   let totalLength = 0;
