@@ -1,12 +1,15 @@
 /** Merges, prints and writes the file changes that plans propose. */
+import fs from "node:fs";
 import { isDeepStrictEqual } from "node:util";
 import { applyEdits } from "../../shared/manifest/applyEdits.ts";
 import { rangesTouch, type TextEdit } from "../../shared/manifest/model.ts";
 import { encodeLikeOriginal, getErrorCode, readRegularFile } from "../io/files/public.ts";
-import { writeAtomically } from "../io/files/writeAtomically.ts";
+import { type StagedFile, stageFile } from "../io/files/writeAtomically.ts";
 import { redactForCodeFrames } from "../unit/plan/public.ts";
 import type { FileRewrite, ObjectFinding, Plan, PlanFinding } from "../unit/types/public.ts";
 import { type DiffSide, printUnifiedDiff } from "./unifiedDiff.ts";
+
+type FileEdits = Pick<FileRewrite, "file" | "text" | "edits">;
 
 interface MergedRewrites {
   /** One rewrite per file. */
@@ -45,7 +48,7 @@ export function mergeRewrites(plans: readonly Pick<Plan, "rewrites">[]): MergedR
  * also shown if its value is part of one of the `publicTexts`.
  */
 export function printFileRewrite(
-  { file, text, edits }: FileRewrite,
+  { file, text, edits }: FileEdits,
   name: string,
   findings: readonly ObjectFinding<PlanFinding>[],
   useColor: boolean,
@@ -90,16 +93,75 @@ function shiftFindingByEdits(finding: ObjectFinding<PlanFinding>, edits: readonl
 
 const maxFileBytes = 256 * 1024 * 1024;
 
-/** Writes a rewrite to disk. Resolves to undefined on success, or to the reason why the file was left unchanged. */
-export async function writeRewrite({ file, text, edits }: FileRewrite): Promise<string | undefined> {
-  try {
-    const originalBytes = await readRegularFile(file, maxFileBytes);
-    const encode = (content: string): Buffer => encodeLikeOriginal(originalBytes, content.replace(/^\ufeff/, ""));
-    if (!encode(text).equals(originalBytes))
-      return "it has changed since it was read, or is neither UTF-8 nor UTF-16. Check it and try again";
-    writeAtomically(file, encode(applyEdits(text, edits)));
-    return undefined;
-  } catch (error) {
-    return `${getErrorCode(error)}. Check the free space, and the permissions of the file and its folder`;
+/** Why a file was not written. `problem` ends the sentence "cannot write FILE: ". */
+interface WriteProblem {
+  readonly file: string;
+  readonly problem: string;
+}
+
+interface Replacement {
+  readonly file: string;
+  readonly originalBytes: Buffer;
+  readonly editedBytes: Buffer;
+}
+
+/** Writes all rewrites or none. Resolves to an empty list on success, and otherwise to the files that prevented it. */
+export async function writeRewrites(rewrites: readonly FileEdits[]): Promise<readonly WriteProblem[]> {
+  const problems: WriteProblem[] = [];
+  // A symbolic link gives one file two names, and the second write would undo the first.
+  const replacementsByRealPath = new Map<string, Replacement>();
+  for (const { file, text, edits } of rewrites) {
+    try {
+      const originalBytes = await readRegularFile(file, maxFileBytes);
+      const encode = (content: string): Buffer => encodeLikeOriginal(originalBytes, content.replace(/^\ufeff/, ""));
+      const editedBytes = encode(applyEdits(text, edits));
+      const realPath = fs.realpathSync(file);
+      if (!encode(text).equals(originalBytes))
+        problems.push({ file, problem: "it has changed since it was read, or is neither UTF-8 nor UTF-16. Check it and try again" });
+      else if (replacementsByRealPath.get(realPath)?.editedBytes.equals(editedBytes) === false)
+        problems.push({ file, problem: "the same file also gets other edits. Run the command for one input at a time" });
+      else replacementsByRealPath.set(realPath, { file, originalBytes, editedBytes });
+    } catch (error) {
+      problems.push(toWriteProblem(file, error));
+    }
   }
+  return problems.length > 0 ? problems : replaceFiles([...replacementsByRealPath.values()]);
+}
+
+/** It is synchronous so that neither a signal handler nor a closed pipe can end the process between two files. */
+function replaceFiles(replacements: readonly Replacement[]): readonly WriteProblem[] {
+  const stagedFiles: StagedFile[] = [];
+  const problems: WriteProblem[] = [];
+  const attempt = (file: string, step: () => void, toProblem = toWriteProblem): boolean => {
+    try {
+      step();
+      return true;
+    } catch (error) {
+      problems.push(toProblem(file, error));
+      return false;
+    }
+  };
+  // The originals are staged too, so that a rollback works on a full disk.
+  const swaps: { readonly file: string; readonly edited: StagedFile; readonly original: StagedFile }[] = [];
+  const stage = (file: string, content: Buffer): StagedFile => {
+    const stagedFile = stageFile(file, content);
+    stagedFiles.push(stagedFile);
+    return stagedFile;
+  };
+  for (const { file, originalBytes, editedBytes } of replacements)
+    attempt(file, () => swaps.push({ file, edited: stage(file, editedBytes), original: stage(file, originalBytes) }));
+  if (problems.length === 0) {
+    const failedIndex = swaps.findIndex(({ file, edited }) => !attempt(file, edited.commit));
+    for (const { file, original } of swaps.slice(0, Math.max(failedIndex, 0))) attempt(file, original.commit, toRollbackProblem);
+  }
+  for (const stagedFile of stagedFiles) stagedFile.discard();
+  return problems;
+}
+
+function toWriteProblem(file: string, error: unknown): WriteProblem {
+  return { file, problem: `${getErrorCode(error)}. Check the free space, and the permissions of the file and its folder` };
+}
+
+function toRollbackProblem(file: string, error: unknown): WriteProblem {
+  return { file, problem: `${getErrorCode(error)} while restoring it, so it keeps the new content. Undo that edit yourself` };
 }

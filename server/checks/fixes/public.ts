@@ -9,7 +9,7 @@ export { listHoverLinkFixes, listSimulatedFixes } from "./fixes.ts";
 export { findFlippingField } from "./flippingField.ts";
 export { keepHandEdit } from "./keepHandEdit.ts";
 export { type LiveField, listKeepableHandEdits, type OmittedField, selectLiveFields } from "./keepLive/liveFields.ts";
-export { buildLiveValueEdits, hasLiveValue, withLiveValue } from "./keepLive/writeLiveValue.ts";
+export { buildLiveValueEdits, hasLiveValue, toWrittenPath, withLiveValue } from "./keepLive/writeLiveValue.ts";
 export {
   findResetPrevention,
   getInitialReplicas,

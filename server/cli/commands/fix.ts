@@ -13,7 +13,7 @@ import { describeKeepLiveOutcomes, findUnmatchedPath, listKeepLiveOutcomes } fro
 import { type CliEnvironment, exitCodes, type PlanRun } from "../model.ts";
 import { type PlanRequest, planInputs } from "../planInputs.ts";
 import { printLine, shouldUseColor } from "../printable.ts";
-import { mergeRewrites, printFileRewrite, writeRewrite } from "../rewrites.ts";
+import { mergeRewrites, printFileRewrite, writeRewrites } from "../rewrites.ts";
 import { describeCommandsToRunFirst, describeUnitOutcomes, describeUnownedFields } from "../unownedNotes.ts";
 
 interface FixOptions extends CheckOptions {
@@ -37,7 +37,7 @@ export const fixCommand: CliCommand<FixOptions> = {
     "Keep one live value": "--helm charts/web --values prod.yaml --keep-live 'containers[app].image'",
   },
   notes:
-    "Exit codes: 0 done, 1 --keep-live could not keep a value, 2 bad usage or input, 3 no answer or no permission\n(2 and 3 write nothing), 74 a file could not be written.",
+    "Exit codes: 0 done, 1 --keep-live could not keep a value, 2 bad usage or input, 3 no answer or no permission\n(2 and 3 write nothing), 74 a file could not be written, so none was.",
   flags: [
     ...sharedFlags.flags,
     { name: "unowned", description: "remove server-set and other managers' fields; keep their items in your lists" },
@@ -76,11 +76,8 @@ async function runFix(options: FixOptions, environment: CliEnvironment): Promise
   const nonEmptyRewrites = rewrites.filter(({ edits }) => edits.length > 0);
 
   // Write all files before printing the diff. A closed pipe ends the process, which would leave only some of them written.
-  const writeFailures: string[] = [];
-  for (const rewrite of options.writesFiles && exitCode === exitCodes.clean ? nonEmptyRewrites : []) {
-    const problem = await writeRewrite(rewrite);
-    if (problem !== undefined) writeFailures.push(`error: cannot write ${planRun.getFileName(rewrite.file)}: ${problem}`);
-  }
+  const writeProblems = options.writesFiles && exitCode === exitCodes.clean ? await writeRewrites(nonEmptyRewrites) : [];
+  const writeFailures = writeProblems.map(({ file, problem }) => `error: cannot write ${planRun.getFileName(file)}: ${problem}`);
   const findings = listFindings(planRun.plans).filter((finding) => finding.object !== undefined);
   for (const rewrite of nonEmptyRewrites) {
     const fileFindings = findings.filter(({ file }) => file === rewrite.file);
@@ -99,9 +96,9 @@ async function runFix(options: FixOptions, environment: CliEnvironment): Promise
   const refusedCount = outcomes.filter(({ state }) => state === "refused").length;
   const summary =
     exitCode === exitCodes.clean
-      ? summarizeFixRun(planRun, nonEmptyRewrites.length - writeFailures.length, options.writesFiles, refusedCount)
+      ? summarizeFixRun(planRun, writeFailures.length > 0 ? 0 : nonEmptyRewrites.length, options.writesFiles, refusedCount)
       : "No file was changed: some inputs or live objects could not be read";
-  const commandNotes = exitCode === exitCodes.clean ? describeCommandsToRunFirst(rewrites) : [];
+  const commandNotes = exitCode === exitCodes.clean && writeFailures.length === 0 ? describeCommandsToRunFirst(rewrites) : [];
   for (const line of [...notes, ...overlapNotes, ...writeFailures, summary, ...commandNotes]) printLine(environment.stderr, line);
   if (writeFailures.length > 0) return exitCodes.unwritten;
   return exitCode === exitCodes.clean && refusedCount > 0 ? exitCodes.findings : exitCode;

@@ -8,12 +8,31 @@ import { createErrorWithCode } from "./fileCalls.ts";
  * and a symbolic link stays one. It is synchronous so that neither a signal handler nor a closed pipe can end the process halfway.
  */
 export function writeAtomically(file: string, content: Uint8Array | string, newFileMode = 0o666): void {
+  const stagedFile = stageFile(file, content, newFileMode);
+  try {
+    stagedFile.commit();
+  } finally {
+    stagedFile.discard();
+  }
+}
+
+/** A file's new content, in a temporary file beside it. */
+export interface StagedFile {
+  /** Replaces the file by a rename, which needs no free space. */
+  readonly commit: () => void;
+  /** Removes the temporary file, if it is still there. */
+  readonly discard: () => void;
+}
+
+/** The first half of `writeAtomically`, which leaves the file itself unchanged. */
+export function stageFile(file: string, content: Uint8Array | string, newFileMode = 0o666): StagedFile {
   const existingStats = fs.statSync(file, { throwIfNoEntry: false });
   if (existingStats?.isFile() === false) throw createErrorWithCode(existingStats.isDirectory() ? "EISDIR" : "EINVAL");
   // Check write permission explicitly, because a rename would also replace a read-only file.
   if (existingStats !== undefined) fs.accessSync(file, fs.constants.W_OK);
   const target = existingStats === undefined ? file : fs.realpathSync(file);
   const temporaryFile = path.join(path.dirname(target), `.${randomUUID()}.tmp`);
+  const discard = (): void => fs.rmSync(temporaryFile, { force: true });
   try {
     const descriptor = fs.openSync(temporaryFile, "wx", existingStats === undefined ? newFileMode : 0o600);
     try {
@@ -23,10 +42,11 @@ export function writeAtomically(file: string, content: Uint8Array | string, newF
     } finally {
       fs.closeSync(descriptor);
     }
-    fs.renameSync(temporaryFile, target);
-  } finally {
-    fs.rmSync(temporaryFile, { force: true });
+  } catch (error) {
+    discard();
+    throw error;
   }
+  return { commit: () => fs.renameSync(temporaryFile, target), discard };
 }
 
 function copyPermissions(descriptor: number, { uid, gid, mode }: fs.Stats): void {

@@ -2,7 +2,7 @@ import fs from "node:fs";
 import path from "node:path";
 import { applyPatch } from "diff";
 import { expect, onTestFinished, test, vi } from "vitest";
-import { mergeRewrites, writeRewrite } from "../../../server/cli/rewrites.ts";
+import { mergeRewrites, writeRewrites } from "../../../server/cli/rewrites.ts";
 import { cli } from "../../support/cli.ts";
 import { folderWith } from "../../support/folder.ts";
 
@@ -76,10 +76,51 @@ test("a write that stops halfway leaves the old file and no other", async () => 
   expect([...during, read(), fs.readdirSync(root).sort()]).toEqual([manifest, manifest, ["api.yaml", "live.yaml"]]);
 });
 
-test("a file that was edited meanwhile is not overwritten", async () => {
-  const { file, read } = setUp();
-  expect(await writeRewrite({ file, text: fixed, edits: [], fields: [], resolved: [] })).toContain("has changed");
-  expect(read()).toBe(manifest);
+function setUpTwoRewrites() {
+  const { root, read } = setUp({ "a.yaml": "a: 1\n", "b.yaml": "b: 1\n" });
+  const toRewrite = (name: string, newText = "2") => ({
+    file: path.join(root, name),
+    text: read(name),
+    edits: [{ range: { start: 3, end: 4 }, newText }],
+  });
+  return {
+    root,
+    toRewrite,
+    rewrites: [toRewrite("a.yaml"), toRewrite("b.yaml")],
+    readState: () => [read("a.yaml"), read("b.yaml"), fs.readdirSync(root).filter((name) => name.endsWith(".tmp"))],
+  };
+}
+
+test("several files are written together", async () => {
+  const { rewrites, readState } = setUpTwoRewrites();
+  expect([await writeRewrites(rewrites), readState()]).toEqual([[], ["a: 2\n", "b: 2\n", []]]);
+});
+
+test("if one file was edited meanwhile, none is written", async () => {
+  const { root, rewrites, readState } = setUpTwoRewrites();
+  const file = path.join(root, "b.yaml");
+  fs.writeFileSync(file, "b: 7\n");
+  expect(await writeRewrites(rewrites)).toEqual([{ file, problem: expect.stringContaining("has changed since it was read") }]);
+  expect(readState()).toEqual(["a: 1\n", "b: 7\n", []]);
+});
+
+test("if the second file cannot be replaced, the first is restored", async () => {
+  const { root, rewrites, readState } = setUpTwoRewrites();
+  const { renameSync } = fs;
+  const rename = vi.spyOn(fs, "renameSync").mockImplementation((source, target) => {
+    if (String(target).endsWith("b.yaml")) throw Object.assign(new Error("locked"), { code: "EBUSY" });
+    renameSync(source, target);
+  });
+  onTestFinished(() => rename.mockRestore());
+  expect(await writeRewrites(rewrites)).toEqual([{ file: path.join(root, "b.yaml"), problem: expect.stringContaining("EBUSY") }]);
+  expect(readState()).toEqual(["a: 1\n", "b: 1\n", []]);
+});
+
+test.skipIf(process.platform === "win32")("two different rewrites of one file through a link are refused", async () => {
+  const { root, toRewrite, readState } = setUpTwoRewrites();
+  fs.symlinkSync("a.yaml", path.join(root, "link.yaml"));
+  expect(await writeRewrites([toRewrite("a.yaml"), toRewrite("link.yaml", "3")])).toHaveLength(1);
+  expect(readState()).toEqual(["a: 1\n", "b: 1\n", []]);
 });
 
 test("a syntax error stops all writing", async () => {

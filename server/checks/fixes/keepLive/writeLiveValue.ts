@@ -1,5 +1,6 @@
 /** Writes one live value into a manifest, as text or as a value, also where the manifest lacks the field's parents. */
 import { equalValues } from "../../../../shared/fieldpath/compare.ts";
+import { type FieldPath, fieldPath, isAtOrBelow } from "../../../../shared/fieldpath/pathElement.ts";
 import { isList, type Value } from "../../../../shared/fieldpath/value.ts";
 import { computeSpanningEdit } from "../../../../shared/manifest/applyEdits.ts";
 import { toKeyPath } from "../../../../shared/manifest/keyPaths.ts";
@@ -39,6 +40,13 @@ export function withLiveValue(object: Value, field: FieldValue, type: SchemaType
 export function hasLiveValue(object: Value | undefined, { path, live }: FieldValue, type: SchemaType): boolean {
   const value = valueAtPath(object, path, type);
   return value !== undefined && equalValues(value, live);
+}
+
+/** The path at which the manifest has a live field. The server stores a Secret's `stringData` as `data`, where it wins. */
+export function toWrittenPath({ object, kind }: Pick<Snapshot, "object" | "kind">, path: FieldPath): FieldPath {
+  if (object.kind !== "Secret" || !isAtOrBelow(path, fieldPath("data"))) return path;
+  const stringDataPath = [...fieldPath("stringData"), ...path.slice(1)];
+  return valueAtPath(object.value, stringDataPath, kind.type) === undefined ? path : stringDataPath;
 }
 
 /** The keys at which the field is, or would be added. A new item goes to the end of its list. */
