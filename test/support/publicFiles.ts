@@ -17,7 +17,7 @@ const filesByGroup: Readonly<Record<string, readonly string[]>> = {
     "process/safeStack.ts",
     "remoteSources/public.ts",
   ],
-  checks: ["fixes/public.ts", "hovers/public.ts", "printers/public.ts", "rules/public.ts"],
+  checks: ["fixes/public.ts", "hovers/public.ts", "printers/public.ts", "resolutions/public.ts", "rules/public.ts"],
   repository: ["catalog/public.ts", "deployers/public.ts", "render/public.ts"],
   unit: [
     "analysis/public.ts",

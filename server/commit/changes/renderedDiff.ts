@@ -1,11 +1,13 @@
 /** Compares an object's two renderings where no prediction shows how it changes. */
+
 import { normalizeAsServerStores } from "../../../shared/apply/asStored.ts";
 import { equalValues } from "../../../shared/fieldpath/compare.ts";
 import { asMap, type Value, withEntry } from "../../../shared/fieldpath/value.ts";
 import { convertMaskedStringData } from "../../../shared/ownership/secrets.ts";
+import type { ObjectState } from "../../../shared/ownership/writes/stateAfter.ts";
 import { findBundledKind } from "../../../shared/schema/bundled.ts";
 import { deducedType } from "../../../shared/schema/deduced.ts";
-import type { ObjectState, PlannedObject } from "../../unit/types/public.ts";
+import type { PlannedObject } from "../../unit/types/public.ts";
 import type { ObjectVersion } from "./objectVersions.ts";
 
 export interface DiffRequest {

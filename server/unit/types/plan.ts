@@ -16,13 +16,13 @@ import type {
   Applier,
   KindInfo,
   LiveLookupResult,
-  LiveObject,
   LiveSource,
   ManagerNameSettings,
   RefreshFailure,
   Snapshot,
 } from "../../../shared/ownership/snapshot.ts";
 import type { DryRunVerification } from "../../../shared/ownership/verification.ts";
+import type { ObjectState } from "../../../shared/ownership/writes/stateAfter.ts";
 import type { SchemaType } from "../../../shared/schema/model.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";
 import type { CommitView, Revision } from "../../io/files/public.ts";
@@ -297,8 +297,6 @@ export interface BeforeAfterStates {
   /** Returns a field's location in the source files; undefined if the unit does not send the field. */
   locate(path: FieldPath): SourceLocation | undefined;
 }
-
-export type ObjectState = Omit<LiveObject, "problems">;
 
 /** Which command rewrites the files: `preferred` is "Fix all", and `unowned` is "Remove Fields I Don't Own". */
 export type RewriteKind = "preferred" | "unowned" | KeepLiveRewrite;

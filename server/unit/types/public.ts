@@ -15,7 +15,6 @@ export type {
   InputFileText,
   KeepLiveOutcome,
   LiveStatus,
-  ObjectState,
   OwnershipService,
   Plan,
   PlanAction,

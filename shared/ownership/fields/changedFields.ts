@@ -2,13 +2,14 @@
  * Finds and counts the existing values that an accepted apply changes. Equal subtrees are skipped, so a one-field change costs only a few
  * comparisons.
  */
+
 import { lastAppliedPath } from "../../apply/lastApplied.ts";
 import { memoize } from "../../fieldpath/collections.ts";
 import { equalValues } from "../../fieldpath/compare.ts";
 import { type FieldPath, field, fieldPath, isAtOrBelow } from "../../fieldpath/pathElement.ts";
 import { printPath } from "../../fieldpath/printPath.ts";
 import { type FieldSet, iteratePaths, leaves } from "../../fieldpath/set.ts";
-import { isList, isMap, type Value, valueAt } from "../../fieldpath/value.ts";
+import { isList, isMap, stringAt, type Value, valueAt } from "../../fieldpath/value.ts";
 import type { SchemaType } from "../../schema/model.ts";
 import { getFieldType, resolveSchemaType } from "../../schema/resolve.ts";
 import { compare } from "../../typed/compare.ts";
@@ -79,20 +80,21 @@ export const measureChangeExtent: (snapshot: Snapshot) => ChangeExtent | undefin
   // Controllers compare pod templates semantically.
   const respelled = selectLeaves(({ path, before, after }) => findNotationDifferences(snapshot, path, before, after) !== undefined);
   const changedPaths = [added, modified, removed].flatMap(listLeafPaths).filter((path) => !refilled.has(printPath(path)));
-  const isRollingWorkload = rollingWorkloadKinds.includes(snapshot.object.kind) && !defersRollout(prediction.result.object);
   const triggersRollout =
-    isRollingWorkload && changedPaths.some((path) => isAtOrBelow(path, podTemplatePath) && !respelled.has(printPath(path)));
+    rollsOutTemplateChanges(prediction.result.object) &&
+    changedPaths.some((path) => isAtOrBelow(path, podTemplatePath) && !respelled.has(printPath(path)));
   // A client-side apply rewrites its annotation with every change, which the user does not count as a field.
   return { fields: changedPaths.filter((path) => !isAtOrBelow(path, lastAppliedPath)).length, rollsOut: triggersRollout };
 });
 
-const podTemplatePath = fieldPath("spec", "template");
+export const podTemplatePath: FieldPath = fieldPath("spec", "template");
 const managedFieldsPath = fieldPath("metadata", "managedFields");
 const rollingWorkloadKinds: readonly string[] = ["Deployment", "StatefulSet", "DaemonSet"];
 
-/** Whether the workload is paused or uses the OnDelete update strategy. */
-function defersRollout(object: Value): boolean {
-  return valueAt(object, "spec", "paused") === true || valueAt(object, "spec", "updateStrategy", "type") === "OnDelete";
+/** Whether the object is a workload that replaces its pods when their template changes. A pause or OnDelete defers that. */
+export function rollsOutTemplateChanges(object: Value): boolean {
+  if (!rollingWorkloadKinds.includes(stringAt(object, "kind") ?? "")) return false;
+  return valueAt(object, "spec", "paused") !== true && valueAt(object, "spec", "updateStrategy", "type") !== "OnDelete";
 }
 
 function listLeafPaths(set: FieldSet): FieldPath[] {

@@ -1,0 +1,65 @@
+/** Ranks the consequences of a resolution by what a field is for. */
+
+import type { FieldPath } from "../../../shared/fieldpath/pathElement.ts";
+import { fieldPath, isAtOrBelow } from "../../../shared/fieldpath/pathElement.ts";
+import { printPath } from "../../../shared/fieldpath/printPath.ts";
+import { isBookkeepingField, isDeletionProtection, isDeployerMetadata } from "../../../shared/ownership/deployers.ts";
+import type { DifferingField } from "../../../shared/ownership/fields/valueDifferences.ts";
+import type { Snapshot } from "../../../shared/ownership/snapshot.ts";
+import { isSecretData } from "../rules/advice/secrets.ts";
+
+/** Gravest first. `permissions` includes identity, and `bookkeeping` is the labels and annotations that tools keep for themselves. */
+const consequenceCategories = ["data", "permissions", "traffic", "restart", "value", "bookkeeping"] as const;
+
+export type ConsequenceCategory = (typeof consequenceCategories)[number];
+
+export function compareByCategory(a: { readonly category: ConsequenceCategory }, b: { readonly category: ConsequenceCategory }): number {
+  return consequenceCategories.indexOf(a.category) - consequenceCategories.indexOf(b.category);
+}
+
+interface CategoryRule {
+  readonly category: ConsequenceCategory;
+  /** Matches everything outside the `metadata` of these kinds. */
+  readonly kinds: RegExp;
+  /** Matches a path of any kind that has one of these keys. */
+  readonly keys: readonly string[];
+}
+
+const categoryRules: readonly CategoryRule[] = [
+  {
+    category: "data",
+    kinds: /^(?:Secret|PersistentVolume|PersistentVolumeClaim|CustomResourceDefinition)$/,
+    keys: ["finalizers", "ownerReferences", "volumeClaimTemplates", "persistentVolumeClaimRetentionPolicy", "persistentVolumeClaim"],
+  },
+  {
+    category: "permissions",
+    kinds: /^(?:Role|ClusterRole|RoleBinding|ClusterRoleBinding|ServiceAccount)$/,
+    keys: [
+      ...["serviceAccountName", "serviceAccount", "automountServiceAccountToken", "securityContext", "imagePullSecrets", "caBundle"],
+      ...["eks.amazonaws.com/role-arn", "iam.gke.io/gcp-service-account", "azure.workload.identity/client-id"],
+    ],
+  },
+  {
+    category: "traffic",
+    kinds: /^(?:Service|Ingress|NetworkPolicy|Endpoints|EndpointSlice|APIService|Gateway|VirtualService)$|(?:Route|WebhookConfiguration)$/,
+    keys: ["replicas", "ports", "selector"],
+  },
+];
+
+export function categorizeField({ object }: Pick<Snapshot, "object">, path: FieldPath): ConsequenceCategory {
+  if (isDeletionProtection(path)) return "data";
+  const isMetadata = isAtOrBelow(path, fieldPath("metadata"));
+  if (isMetadata && (isDeployerMetadata(path) || isBookkeepingField(path))) return "bookkeeping";
+  const rule = categoryRules.find(
+    ({ kinds, keys }) => (!isMetadata && kinds.test(object.kind)) || path.some((step) => step.kind === "field" && keys.includes(step.name)),
+  );
+  return rule?.category ?? "value";
+}
+
+/** Whether changing a live value destroys what may have no other copy, or ends the protection of such a thing. */
+export function destroysValue(snapshot: Pick<Snapshot, "object">, { path, after }: DifferingField): boolean {
+  if (isSecretData(snapshot, path) || isDeletionProtection(path)) return true;
+  if (snapshot.object.kind === "PersistentVolume" && /^\.spec\.(?:claimRef|persistentVolumeReclaimPolicy)/.test(printPath(path)))
+    return true;
+  return after === undefined && ["finalizers", "ownerReferences"].some((key) => isAtOrBelow(path, fieldPath("metadata", key)));
+}

@@ -1,0 +1,112 @@
+/**
+ * Lists what a resolution does to an object: the whole difference between the live object and the one after it.
+ * Invariant: `categories.ts` only ranks the differences, so one of no known category is listed too.
+ */
+
+import { equalValues } from "../../../shared/fieldpath/compare.ts";
+import type { FieldPath } from "../../../shared/fieldpath/pathElement.ts";
+import { fieldPath, isAtOrBelow, serializePathElement } from "../../../shared/fieldpath/pathElement.ts";
+import type { Value } from "../../../shared/fieldpath/value.ts";
+import { asMap, hasChildren, isCollection, isList, mapValues, valueAt, withEntry } from "../../../shared/fieldpath/value.ts";
+import type { Range } from "../../../shared/manifest/model.ts";
+import { findNotationDifferences } from "../../../shared/ownership/compareValues.ts";
+import { podTemplatePath, rollsOutTemplateChanges } from "../../../shared/ownership/fields/changedFields.ts";
+import type { DifferingField } from "../../../shared/ownership/fields/valueDifferences.ts";
+import { splitDifference } from "../../../shared/ownership/fields/valueDifferences.ts";
+import type { Snapshot } from "../../../shared/ownership/snapshot.ts";
+import { getUpToDateLiveObject } from "../../../shared/ownership/snapshot.ts";
+import { formatCount } from "../../../shared/ownership/words.ts";
+import { isBuiltInKind } from "../../../shared/schema/bundled.ts";
+import type { SchemaType } from "../../../shared/schema/model.ts";
+import type { MapFieldOrListItem } from "../../../shared/typed/atPath.ts";
+import { listValueChildren } from "../../../shared/typed/atPath.ts";
+import { deletesClaims, readReplicas } from "../rules/advice/dataLoss.ts";
+import type { ConsequenceCategory } from "./categories.ts";
+import { categorizeField, compareByCategory, destroysValue } from "./categories.ts";
+import { describeDifference, nameField } from "./differenceText.ts";
+
+export interface Consequence {
+  readonly category: ConsequenceCategory;
+  /** The field that changes. For a derived effect, such as a restart, the field that causes it. */
+  readonly path: FieldPath;
+  /** Absent for a derived effect. The values of a Secret are masked. */
+  readonly change?: Pick<DifferingField, "before" | "after">;
+  /** Starts with a verb: "changes replicas from 5 to 3". */
+  readonly text: string;
+  /** Set if something is lost that may have no other copy. */
+  readonly isDestructive?: true;
+}
+
+/** The consequences of turning the snapshot's live object into `objectAfter`, gravest first. */
+export function listConsequences(snapshot: Snapshot, objectAfter: Value): readonly Consequence[] {
+  const liveObject = getUpToDateLiveObject(snapshot.live);
+  if (liveObject === undefined) return [];
+  const whole = { path: [], before: withoutServerRecords(liveObject), after: withoutServerRecords(objectAfter) };
+  const differences = [...splitDifference(whole, snapshot.kind.type, () => true)].filter((difference) => isStored(snapshot, difference));
+  const changes = [
+    ...differences.map((difference) => toConsequence(snapshot, difference, describeDifference(difference))),
+    ...listReorderedLists(whole, snapshot.kind.type).map((list) => toConsequence(snapshot, list, `reorders ${nameField(list.path)}`)),
+  ];
+  const effects = [...findDeletedClaims(liveObject, objectAfter), ...findRestart(objectAfter, changes)];
+  return [...effects, ...changes].sort(compareByCategory);
+}
+
+const serverRecordKeys = ["managedFields", "resourceVersion", "generation", "uid", "creationTimestamp"];
+
+function withoutServerRecords(object: Value): Value {
+  const metadata = mapValues(asMap(valueAt(object, "metadata")), (value, key) => (serverRecordKeys.includes(key) ? undefined : value));
+  return withEntry(withEntry(asMap(object), "status", undefined), "metadata", metadata);
+}
+
+/** A built-in kind passes through its Go type, which respells quantities and omits empty values. */
+function isStored(snapshot: Snapshot, { path, before, after }: DifferingField): boolean {
+  const isEmpty = (value: Value | undefined): boolean =>
+    value === undefined || value === null || (isCollection(value) && !hasChildren(value));
+  if (!isBuiltInKind(snapshot.object) && !isAtOrBelow(path, fieldPath("metadata"))) return true;
+  if (before === undefined || after === undefined) return !(isEmpty(before) && isEmpty(after));
+  return findNotationDifferences(snapshot, path, before, after) === undefined;
+}
+
+function toConsequence(snapshot: Snapshot, difference: DifferingField, text: string): Consequence {
+  const { path, before, after } = difference;
+  const isDestructive = before !== undefined && destroysValue(snapshot, difference);
+  return { category: categorizeField(snapshot, path), path, change: { before, after }, text, ...(isDestructive && { isDestructive }) };
+}
+
+/** Lists the keyed lists whose common items change places. Managers own items and not their order, so no other difference shows it. */
+function listReorderedLists({ path, before, after }: DifferingField, type: SchemaType | undefined): readonly DifferingField[] {
+  if (!isCollection(before) || !isCollection(after) || equalValues(before, after)) return [];
+  const indexChildren = (value: Value): ReadonlyMap<string, MapFieldOrListItem> =>
+    new Map(listValueChildren(value, type).map((child) => [serializePathElement(child.element), child]));
+  const childrenBefore = indexChildren(before);
+  const childrenAfter = indexChildren(after);
+  const commonChildren = [...childrenBefore].filter(([key, { element }]) => element.kind !== "index" && childrenAfter.has(key));
+  const nestedLists = commonChildren.flatMap(([key, child]) =>
+    listReorderedLists({ path: [...path, child.element], before: child.value, after: childrenAfter.get(key)?.value }, child.type),
+  );
+  const keysAfter = [...childrenAfter.keys()].filter((key) => childrenBefore.has(key));
+  const isReordered = isList(before) && commonChildren.some(([key], index) => key !== keysAfter[index]);
+  return isReordered ? [{ path, before, after }, ...nestedLists] : nestedLists;
+}
+
+function findRestart(objectAfter: Value, changes: readonly Consequence[]): readonly Consequence[] {
+  if (!rollsOutTemplateChanges(objectAfter) || !changes.some(({ path }) => isAtOrBelow(path, podTemplatePath))) return [];
+  return [{ category: "restart", path: podTemplatePath, text: "restarts the pods" }];
+}
+
+/** With `whenScaled: Delete`, the claims of every ordinal that leaves a StatefulSet's range are deleted. */
+function findDeletedClaims(liveObject: Value, objectAfter: Value): readonly Consequence[] {
+  if (!deletesClaims(objectAfter, "whenScaled")) return [];
+  const before = readOrdinalRange(liveObject);
+  const after = readOrdinalRange(objectAfter);
+  const keptCount = Math.max(0, Math.min(before.end, after.end) - Math.max(before.start, after.start));
+  const lostCount = before.end - before.start - keptCount;
+  if (lostCount === 0) return [];
+  const path = fieldPath("spec", before.start === after.start ? "replicas" : "ordinals");
+  return [{ category: "data", path, text: `deletes the claims of ${formatCount(lostCount, "pod")}`, isDestructive: true }];
+}
+
+function readOrdinalRange(statefulSet: Value): Range {
+  const start = Number(valueAt(statefulSet, "spec", "ordinals", "start") ?? 0);
+  return { start, end: start + (readReplicas(statefulSet) ?? 0) };
+}
