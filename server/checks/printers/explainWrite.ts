@@ -153,8 +153,9 @@ function describeFieldWrite(field: WrittenField): string {
   if (before === undefined) return `${formatShortValue(after)} is new`;
   const partComparison = compareCollections(before, after);
   if (partComparison !== undefined) {
-    const { lacks, addedNames, changeDescriptions } = partComparison;
-    const changes = [["loses", lacks] as const, ["gets", addedNames] as const, ["has other values in", changeDescriptions] as const].filter(
+    const { lacks, addedNames, changeDescriptions, reducedItems } = partComparison;
+    const changedNames = changeDescriptions.length > 0 ? changeDescriptions : reducedItems.map(({ name }) => name);
+    const changes = [["loses", lacks] as const, ["gets", addedNames] as const, ["has other values in", changedNames] as const].filter(
       ([, items]) => items.length > 0,
     );
     return changes.length === 0

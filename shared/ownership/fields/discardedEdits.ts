@@ -79,7 +79,9 @@ function weighEvidence(
   // A deployer also becomes the only owner of a value when it takes over kubectl's fields.
   if (isOnlyAppliers) return (committed?.().length ?? 0) > 1 && history.every((value) => equalValues(value, sent)) ? "none" : "proven";
   const changes = compareCollections(live, sent);
-  if (live !== undefined && (changes === undefined || changes.addedNames.length + changes.changeDescriptions.length === 0)) return "none";
+  const dropsItemKeys = changes?.lacks.length === 0 && changes.reducedItems.some((item) => item.sent.size < item.live.size);
+  const changesItems = changes !== undefined && (changes.addedNames.length + changes.changeDescriptions.length > 0 || dropsItemKeys);
+  if (live !== undefined && !changesItems) return "none";
   return changeDifferentItems(lastApplied && valueAtPath(lastApplied, path, kind.type), live, sent) ? "proven" : "possible";
 }
 

@@ -3,11 +3,11 @@
 import { memoize } from "../../fieldpath/collections.ts";
 import { equalValues, isSubsetOf } from "../../fieldpath/compare.ts";
 import type { FieldPath } from "../../fieldpath/pathElement.ts";
-import { isList, isMap, listScalars, type Value, type ValueList } from "../../fieldpath/value.ts";
+import { isList, isMap, listScalars, type Value, type ValueList, type ValueMap } from "../../fieldpath/value.ts";
 import { findNotationDifferences, type NotationDifference } from "../compareValues.ts";
 import { composeFindingMessage, type FindingStatement } from "../finding.ts";
 import { formatList, formatShortFieldPath, formatShortValue, pluralize } from "../words.ts";
-import type { DefaultsContext } from "../writes/defaults.ts";
+import { type DefaultsContext, withDefaults } from "../writes/defaults.ts";
 import { shortenDifferingValues } from "./differingText.ts";
 
 /** A field's live value and its value in the manifest. */
@@ -29,8 +29,41 @@ export function describeValueChange(context: DefaultsContext, change: FieldValue
     ...(lacks.length > 0 ? [`is missing ${describeItemsOrKeys(changes, lacks)}`] : []),
     ...(addedNames.length > 0 ? [`adds ${describeItemsOrKeys(changes, addedNames)}`] : []),
     ...(changeDescriptions.length > 0 ? [`changes ${describeItemsOrKeys(changes, changeDescriptions)}`] : []),
+    ...describeDroppedItemFields(context, change.path, changes),
   ];
-  return phrases.length === 0 ? "the file has the same items in another order" : `the file ${formatList(phrases)}`;
+  if (phrases.length > 0) return `the file ${formatList(phrases, 4)}`;
+  return changes.isReordered ? "the file has the same items in another order" : formatLiveAndFileValues(live, sent);
+}
+
+/** Returns the phrase `drops httpPort from the items "read" and "write"`, or none if the items lack only the server's defaults. */
+export function describeDroppedItemFields(context: DefaultsContext, path: FieldPath, changes: CollectionChanges): readonly string[] {
+  const { lacks, addedNames, changeDescriptions, reducedItems } = changes;
+  // Without a schema the defaults are unknown, and other changes explain the difference better than a guess.
+  if (context.kind.schemaSource === "deduced" && lacks.length + addedNames.length + changeDescriptions.length > 0) return [];
+  const items = reducedItems
+    .map(({ name, live, sent }) => {
+      const storedItem = withDefaults(context, [...path, { kind: "index", index: 0 }], sent, live).value;
+      return { name, fieldNames: listMissingKeys(live, storedItem) };
+    })
+    .filter(({ fieldNames }) => fieldNames.length > 0);
+  const fieldNames = new Set(items.flatMap((item) => item.fieldNames));
+  const itemNames = new Set(items.map(({ name }) => name));
+  return items.length === 0 ? [] : [`drops ${formatList([...fieldNames])} from ${describeItemsOrKeys(changes, [...itemNames])}`];
+}
+
+/**
+ * The names of the fields that only the live value has, at any depth, if it differs from the file's in nothing else: it has the same items
+ * in the same order, with all their values. Otherwise undefined.
+ */
+export function listLiveOnlyFields({ live, sent }: Pick<FieldValueChange, "live" | "sent">): readonly string[] | undefined {
+  const names = sent !== undefined && isSubsetOf(sent, live) ? listMissingKeys(live, sent) : [];
+  return names.length > 0 ? [...new Set(names)] : undefined;
+}
+
+function listMissingKeys(live: Value | undefined, sent: Value | undefined): readonly string[] {
+  if (isMap(live) && isMap(sent)) return [...live].flatMap(([key, value]) => (sent.has(key) ? listMissingKeys(value, sent.get(key)) : key));
+  if (!isList(live) || !isList(sent) || !isSubsetOf(sent, live)) return [];
+  return live.flatMap((item, index) => listMissingKeys(item, sent[index]));
 }
 
 /** Prints both values, shortening long strings to the part that differs: "live …:1.4.1, file …:1.5.0". */
@@ -101,6 +134,16 @@ export interface CollectionChanges {
   readonly lacks: readonly string[];
   readonly addedNames: readonly string[];
   readonly changeDescriptions: readonly string[];
+  /** The list items that lack fields of their live counterparts, which may be the server's defaults. */
+  readonly reducedItems: readonly ReducedItem[];
+  /** Whether the items that both lists have are in another order. */
+  readonly isReordered: boolean;
+}
+
+interface ReducedItem {
+  readonly name: string;
+  readonly live: ValueMap;
+  readonly sent: ValueMap;
 }
 
 /** Compares two lists or maps, ignoring missing server defaults. Returns undefined for other values. */
@@ -119,42 +162,53 @@ export function compareCollections(live: Value | undefined, sent: Value | undefi
     changeDescriptions: reportedEntries.map(
       ([key, value]) => `${key} from ${shortenDifferingValues(live.get(key) ?? null, value).join(" to ")}`,
     ),
+    reducedItems: [],
+    isReordered: false,
   };
 }
 
 function compareListItems(live: ValueList, sent: ValueList): CollectionChanges {
-  const unmatchedSentItems = [...sent];
-  const unmatchedLiveItems: Value[] = [];
-  const fewerKeysDescriptions: string[] = [];
-  for (const item of live) {
-    const sentItem = takeMatchingItem(unmatchedSentItems, item);
-    if (sentItem === undefined) unmatchedLiveItems.push(item);
-    else if (isMap(sentItem) && isMap(item) && sentItem.size < item.size)
-      fewerKeysDescriptions.push(`${getItemDisplayName(item)} without ${formatList([...item.keys()].filter((key) => !sentItem.has(key)))}`);
-  }
-  const missingItems: Value[] = [];
-  const changeDescriptions: string[] = [];
-  const sentItemsByIdentity = new Map(unmatchedSentItems.map((item) => [getItemIdentity(item), item]));
-  const changedSentItems = new Set<Value>();
-  for (const item of unmatchedLiveItems) {
-    const sentItem = sentItemsByIdentity.get(getItemIdentity(item));
-    if (sentItem === undefined || changedSentItems.has(sentItem)) missingItems.push(item);
-    else {
-      changedSentItems.add(sentItem);
-      changeDescriptions.push(
-        typeof sentItem === "string"
-          ? shortenDifferingValues(item, sentItem).join(" to ")
-          : `${getItemDisplayName(sentItem)}${describeChangedKeys(item, sentItem)}`,
-      );
+  const unpairedSentItems = new Map(sent.entries());
+  const sentIndexes: (number | undefined)[] = live.map(() => undefined);
+  const pairItems = (findSentIndex: (liveItem: Value) => number | undefined): void => {
+    for (const [index, liveItem] of live.entries()) {
+      sentIndexes[index] ??= findSentIndex(liveItem);
+      unpairedSentItems.delete(sentIndexes[index] ?? -1);
     }
-  }
+  };
+  // Equal items are paired first, since an item with few fields is a part of several others.
+  for (const matches of [equalValues, isSubsetOf])
+    pairItems((liveItem) => {
+      for (const [index, item] of unpairedSentItems) if (matches(item, liveItem)) return index;
+      return undefined;
+    });
+  const indexesByIdentity = new Map([...unpairedSentItems].map(([index, item]) => [getItemIdentity(item), index]));
+  pairItems((liveItem) => {
+    const index = indexesByIdentity.get(getItemIdentity(liveItem));
+    return unpairedSentItems.has(index ?? -1) ? index : undefined;
+  });
+  const pairs = live.flatMap((liveItem, liveIndex) => {
+    const index = sentIndexes[liveIndex];
+    return index === undefined ? [] : [{ index, live: liveItem, sent: sent[index] ?? null }];
+  });
   return {
     noun: "item",
-    lacks: [...new Set(missingItems.map(getItemDisplayName))],
-    addedNames: [...new Set(unmatchedSentItems.filter((item) => !changedSentItems.has(item)).map(getItemDisplayName))],
-    // If there are other changes, assume that an item with fewer fields only lacks the server's defaults.
-    changeDescriptions: unmatchedLiveItems.length + unmatchedSentItems.length === 0 ? fewerKeysDescriptions : changeDescriptions,
+    lacks: [...new Set(live.filter((_, index) => sentIndexes[index] === undefined).map(getItemDisplayName))],
+    addedNames: [...new Set([...unpairedSentItems.values()].map(getItemDisplayName))],
+    changeDescriptions: pairs.filter((pair) => !isSubsetOf(pair.sent, pair.live)).map((pair) => describeChangedItem(pair.live, pair.sent)),
+    reducedItems: pairs.flatMap((pair) =>
+      isMap(pair.live) && isMap(pair.sent) && listMissingKeys(pair.live, pair.sent).length > 0
+        ? [{ name: getItemDisplayName(pair.live), live: pair.live, sent: pair.sent }]
+        : [],
+    ),
+    isReordered: pairs.some(({ index }, position) => index < (pairs[position - 1]?.index ?? 0)),
   };
+}
+
+function describeChangedItem(live: Value, sent: Value): string {
+  return typeof sent === "string"
+    ? shortenDifferingValues(live, sent).join(" to ")
+    : `${getItemDisplayName(sent)}${describeChangedKeys(live, sent)}`;
 }
 
 /** A key that is equal for the old and new version of an atomic list's item, such as `--log=info` and `--log=debug`. */
@@ -185,10 +239,3 @@ export function getItemDisplayName(item: Value): string {
 }
 
 const itemNameKeys: readonly string[] = ["name", "key", "host", "resources", "nonResourceURLs", "path", "type"];
-
-/** Removes and returns the item that corresponds to the live one, if any. */
-function takeMatchingItem(items: Value[], live: Value): Value | undefined {
-  const exactIndex = items.findIndex((item) => equalValues(item, live));
-  const matchIndex = exactIndex >= 0 ? exactIndex : items.findIndex((item) => isSubsetOf(item, live));
-  return matchIndex >= 0 ? items.splice(matchIndex, 1)[0] : undefined;
-}

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { parseJson } from "../../../shared/fieldpath/json.ts";
-import { describeValueChange } from "../../../shared/ownership/text/changeText.ts";
+import { describeValueChange, listLiveOnlyFields } from "../../../shared/ownership/text/changeText.ts";
 import type { SchemaType } from "../../../shared/schema/model.ts";
 
 const text: SchemaType = { schema: { types: new Map() }, type: { inlined: { scalar: "string" } } };
@@ -34,9 +34,33 @@ test.each([
   ],
   ['[{"from":[{"ipBlock":{"cidr":"10.20.0.0/16"}}]}]', "[]", text, 'the file is missing the item "10.20.0.0/16"'],
   ['[{"name":"v1","served":true}]', '[{"name":"v1","served":false}]', text, "the file changes the item v1 (its served)"],
-  ['[{"name":"a","extra":1}]', '[{"name":"a"}]', text, "the file changes the item a without extra"],
+  ['[{"name":"a","extra":1}]', '[{"name":"a"}]', text, 'the file drops extra from the item "a"'],
+  [
+    '[{"name":"v1","schema":{"size":1,"colour":1}}]',
+    '[{"name":"v1","schema":{"size":1}}]',
+    text,
+    'the file drops colour from the item "v1"',
+  ],
+  [
+    '[{"name":"v1","schema":{"size":1,"colour":1}}]',
+    '[{"name":"v1","schema":{"size":1}},{"name":"v2"}]',
+    text,
+    'the file adds the item "v2" and drops colour from the item "v1"',
+  ],
+  ['[{"name":"a","x":1},{"name":"b","y":1}]', '[{"name":"b"},{"name":"a"}]', text, 'the file drops x and y from the items "a" and "b"'],
+  ['[{"verb":"get","name":"a"},{"verb":"get"}]', '[{"verb":"get"}]', text, 'the file is missing the item "a"'],
+  ["[]", "null", text, "live [], file null"],
 ])("%s → %s", (live, sent, type, words) => {
   const of = { object: { apiVersion: "example.dev/v1", kind: "Widget" }, kind: { type, schemaSource: "server" } } as const;
   const change = { path: [], live: live === undefined ? undefined : parseJson(live).value, sent: parseJson(sent).value };
   expect(describeValueChange(of, change)).toBe(words);
+});
+
+test.each([
+  ['[{"name":"a","port":1,"service":{"type":"x"}},{"name":"b","port":1}]', '[{"name":"a","service":{}},{"name":"b"}]', ["port", "type"]],
+  ['[{"name":"a","port":1}]', '[{"name":"a","port":1}]', undefined],
+  ['[{"name":"a","port":1,"size":1}]', '[{"name":"a","size":2}]', undefined],
+  ['[{"name":"a","port":1},{"name":"b"}]', '[{"name":"a"}]', undefined],
+])("the fields that only %s has beside %s", (live, sent, names) => {
+  expect(listLiveOnlyFields({ live: parseJson(live).value, sent: parseJson(sent).value })).toEqual(names);
 });

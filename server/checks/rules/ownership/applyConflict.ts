@@ -13,7 +13,12 @@ import { computeAppliedLeafFields, isAppliersSecondaryEntry, isApplyEntryOf, isS
 import type { FieldConflict } from "../../../../shared/ownership/predict.ts";
 import { classifyManager, isManualEdit } from "../../../../shared/ownership/roles.ts";
 import type { Snapshot } from "../../../../shared/ownership/snapshot.ts";
-import { describeItemsOrKeys, explainEquivalentValues, formatLiveAndFileValues } from "../../../../shared/ownership/text/changeText.ts";
+import {
+  describeDroppedItemFields,
+  describeItemsOrKeys,
+  explainEquivalentValues,
+  formatLiveAndFileValues,
+} from "../../../../shared/ownership/text/changeText.ts";
 import { findInvalidFields } from "../../../../shared/ownership/validation/invalidFields.ts";
 import {
   capitalize,
@@ -109,13 +114,15 @@ export function describeConflict(
     ...(removedNames.length > 0 ? [`removes ${describeItemsOrKeys(itemDiff, removedNames)}`] : []),
     ...(addedNames.length > 0 ? [`adds ${describeItemsOrKeys(itemDiff, addedNames)}`] : []),
     ...(changeDescriptions.length > 0 ? [`changes ${describeItemsOrKeys(itemDiff, changeDescriptions)}`] : []),
+    ...describeDroppedItemFields(snapshot, path, itemDiff),
   ];
   const summary =
     lacks.length === 0 || !isProven
       ? `${ownerNames} set ${fieldName} as a whole`
       : `${fieldName} is missing ${describeItemsOrKeys(itemDiff, lacks)}, which ${ownerNames} added`;
   if (changePhrases.length > 0) return `${summary}, and the file ${formatList(changePhrases)}`;
-  return lacks.length > 0 ? summary : `${summary}, and the file has its items in another order`;
+  if (lacks.length > 0) return summary;
+  return itemDiff.isReordered ? `${summary}, and the file has its items in another order` : `${summary} (${valuesText})`;
 }
 
 /** The manager name that the server gives to fields that existed before it tracked managedFields. */
