@@ -96,6 +96,19 @@ export interface AdvisedCommand {
   readonly lacksContext?: boolean;
   /** The file as it is must not be applied before the command has run. */
   readonly runsFirst?: true;
+  /** Set if the command sends a JSON patch, which can then be written to a file. */
+  readonly patch?: PatchCommand;
+}
+
+/** The parts of a `kubectl patch` command. They hold no live object and no value of a Secret. */
+export interface PatchCommand {
+  readonly object: ObjectName;
+  /** The whole line, apart from `-p` or `--patch-file`. */
+  readonly lineWithoutPatch: string;
+  /** The JSON patch, as text. */
+  readonly body: string;
+  /** The JSON patch that undoes it until the next apply, if there is one. */
+  readonly undoBody?: string | undefined;
 }
 
 export type Advice = Pick<FindingStatement, "advice" | "adviceWithoutForce" | "removalResult" | "command">;
