@@ -3,7 +3,7 @@
  * all output to the editor, the command line and the log.
  */
 
-import { readFileSync } from "node:fs";
+import { readdirSync, readFileSync } from "node:fs";
 import { gzipSync } from "node:zlib";
 import { afterEach, expect, test } from "vitest";
 import { runCommandLine } from "../../server/cli/run.ts";
@@ -311,7 +311,8 @@ test("no value in a Secret's migration, undo file or preview", async () => {
     expectNoValue(printed);
     // A migration that deletes a key gets no command, and so no undo file.
     expectNoValue(await printedBy(`migrate -f - --kubeconfig ${server.kubeconfig()} ${more}`, root, withEveryKey));
-    expectNoValue(readFileSync(`${root}/undo-migration.sh`, "utf8"));
+    const patchFiles = readdirSync(`${root}/ownership-patches`).map((name) => `ownership-patches/${name}`);
+    for (const name of ["undo-migration.sh", ...patchFiles]) expectNoValue(readFileSync(`${root}/${name}`, "utf8"));
   }
   const session = createSession({
     settings: readSettings({ cluster: { connect: "auto", kubeconfig: server.kubeconfig() } }),

@@ -14,10 +14,12 @@ import {
   createPatchOperation,
   findCommonKubectlTarget,
   toKubectlObjectTarget,
+  toPatchCommand,
 } from "../../../shared/ownership/text/kubectlCommands.ts";
 import { findMigrationAdvice } from "../../repository/deployers/public.ts";
 import type { RenderedHelmRelease } from "../../unit/types/public.ts";
-import { composePatchFromStdin, writeScript } from "./scripts.ts";
+import { type PatchFile, toPatchFile } from "./patchFiles.ts";
+import { writeScript } from "./scripts.ts";
 
 /** What to apply: kubectl arguments, or a chart with its Helm arguments. */
 export type MigrationSource = readonly ["-f" | "-k", string] | ChartSource;
@@ -78,22 +80,25 @@ export function describeRollbackSteps(objects: readonly { readonly as?: string }
   return [...new Set(managers.map((manager) => findMigrationAdvice(manager)?.rollbackStep ?? defaultStep))];
 }
 
-/** Returns the command that restores an object's current managedFields; undefined if its cluster is unknown. */
-export function composeUndoCommand(snapshot: Snapshot): string | undefined {
+/** Returns the patch that restores an object's current managedFields; undefined if its cluster is unknown. */
+export function buildUndoPatch(snapshot: Snapshot): PatchFile | undefined {
   const target = toKubectlObjectTarget(snapshot);
   if (target?.source.from !== "cluster") return undefined;
   const managedFields = valueAt(target.live.object, "metadata", "managedFields") ?? [new Map()];
-  return composePatchFromStdin(target, [createPatchOperation("replace", ["metadata", "managedFields"], managedFields)]);
+  const patch = toPatchCommand(target, [createPatchOperation("replace", ["metadata", "managedFields"], managedFields)]);
+  return patch && toPatchFile(patch, "undo-");
 }
 
 /** Writes a plan's undo script, or reuses an identical one. Returns its name or an error. */
 export function writeUndoScript(
-  { objects, undo: commands }: { readonly objects: readonly { readonly as?: string }[]; readonly undo: readonly string[] },
+  { objects, undo: patches }: { readonly objects: readonly { readonly as?: string }[]; readonly undo: readonly PatchFile[] },
   { cwd, name }: { readonly cwd: string; readonly name: string | undefined },
 ): Promise<{ readonly name: string } | { readonly problem: string }> {
-  const parts = [undoScriptHeader, ...describeRollbackSteps(objects).map((line) => `# ${line}`), ...commands];
-  return writeScript(parts, { cwd, name, defaultName: "undo-migration", flag: "--undo" });
+  const script = { comments: [...undoScriptHeading, ...describeRollbackSteps(objects)], patches, failureText: "was not restored" };
+  return writeScript(script, { cwd, name, defaultName: "undo-migration", flag: "--undo" });
 }
 
-const undoScriptHeader = `# Restores managedFields as they were before the migration to server-side apply. Run it with sh.
-# It does not restore removed values, and it discards the ownership that other managers have gained since.`;
+const undoScriptHeading = [
+  "Restores managedFields as they were before the migration to server-side apply.",
+  "It does not restore removed values, and it discards the ownership that other managers have gained since.",
+];

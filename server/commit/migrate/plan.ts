@@ -14,14 +14,15 @@ import {
 } from "../../../shared/ownership/migration.ts";
 import { getFinalApplyOutcome } from "../../../shared/ownership/outcome.ts";
 import type { Snapshot } from "../../../shared/ownership/snapshot.ts";
-import { composeCommandLine } from "../../../shared/ownership/text/kubectlCommands.ts";
 import { formatCount, formatObjectKey, pluralize, toSanitizedLine } from "../../../shared/ownership/words.ts";
 import { describeMigrationEffects } from "../../checks/printers/public.ts";
 import { buildFails, findMigrationHarm, isSecretData, separateSecretInstruction } from "../../checks/rules/public.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";
 import { listSentObjects, type SentObject } from "../../unit/plan/public.ts";
 import type { Plan } from "../../unit/types/public.ts";
-import { composeMigrationCommands, composeUndoCommand, describeRollbackSteps, type MigrationSource, toChartSource } from "./commands.ts";
+import { buildUndoPatch, composeMigrationCommands, describeRollbackSteps, type MigrationSource, toChartSource } from "./commands.ts";
+import type { PatchFile } from "./patchFiles.ts";
+import { composeScriptLine } from "./scripts.ts";
 
 /** The effects and commands of a migration to server-side apply. Holds no live objects, since there may be thousands. */
 export interface MigrationPlan {
@@ -36,8 +37,8 @@ export interface MigrationPlan {
   readonly live: number;
   /** Shell commands in execution order. */
   readonly commands: readonly string[];
-  /** The commands that restore managedFields. */
-  readonly undo: readonly string[];
+  /** The patches that restore managedFields. */
+  readonly undo: readonly PatchFile[];
 }
 
 export interface MigratedObject {
@@ -119,11 +120,11 @@ function planSingleApplyMigration(
   const areOthersConflictFree =
     !hasUnknownObjects &&
     snapshots.every((snapshot) => predictions.some((candidate) => candidate.snapshot === snapshot) || isWithoutConflict(snapshot));
-  const undoCommands = predictions.flatMap(({ snapshot }) => composeUndoCommand(snapshot) ?? []);
+  const undoPatches = predictions.flatMap(({ snapshot }) => buildUndoPatch(snapshot) ?? []);
   const migratedObjects = predictions.map(({ snapshot, migration }) => toMigratedObject(name, snapshot, migration));
   // Offer no commands unless every object has an undo command, and none is harmed: one command applies them all.
   const commands =
-    undoCommands.length < predictions.length || migratedObjects.some(({ harm }) => harm !== undefined)
+    undoPatches.length < predictions.length || migratedObjects.some(({ harm }) => harm !== undefined)
       ? []
       : [...groupBy(migrations, ({ applier }) => applier.manager)].flatMap(([manager, managerMigrations]) => {
           const force =
@@ -137,7 +138,7 @@ function planSingleApplyMigration(
     absent: snapshots.filter(({ live }) => live.state === "absent").length,
     live: snapshots.filter(({ live }) => live.state === "live").length,
     commands,
-    undo: commands.length === 0 ? [] : undoCommands,
+    undo: commands.length === 0 ? [] : undoPatches,
   };
 }
 
@@ -260,7 +261,7 @@ export function describeMigrationVerdict(objects: readonly MigratedObject[]): st
 /** Explains how to undo the migration with the written script. */
 export function describeUndo({ objects }: MigrationPlan, file: string): string {
   return [
-    `To undo it afterwards, run: ${composeCommandLine(["sh", file]) ?? `sh ${file}`}`,
+    `To undo it afterwards, run: ${composeScriptLine(file)}`,
     "That restores managedFields, but not removed values.",
     ...describeRollbackSteps(objects),
   ].join("\n");

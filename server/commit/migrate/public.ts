@@ -1,6 +1,7 @@
 /** What other groups may use of this folder: planning a migration or a retirement, and its commands. */
 
 export { writeUndoScript } from "./commands.ts";
+export { type PastableCommand, writeCommandFiles } from "./patchFiles.ts";
 export {
   describeMigrationVerdict,
   describeUncheckedInputs,
@@ -11,5 +12,5 @@ export {
   mergeMigrationPlans,
   planMigration,
 } from "./plan.ts";
+export { type RetirementFiles, writeRetirementFiles } from "./retirementFiles.ts";
 export { formatRetirements, planObjectRetirement, type RetiredObject } from "./retirements.ts";
-export { writeScript } from "./scripts.ts";

@@ -1,10 +1,11 @@
 /** Plans the retirement of former deployers for many objects: what it does to each, its commands, and those that undo it. Nothing is run. */
 import type { ManagedFieldsEntry } from "../../../shared/apply/model.ts";
 import { printPath } from "../../../shared/fieldpath/printPath.ts";
+import type { PatchCommand } from "../../../shared/ownership/finding.ts";
 import { getManagerDisplayName } from "../../../shared/ownership/managers.ts";
 import { getManagerRole } from "../../../shared/ownership/roles.ts";
 import type { Snapshot } from "../../../shared/ownership/snapshot.ts";
-import { buildPatchCommand } from "../../../shared/ownership/text/kubectlCommands.ts";
+import { buildPatchCommand, toPatchCommand } from "../../../shared/ownership/text/kubectlCommands.ts";
 import { describeUnknownApplier, formatCount, formatObjectKey, toSanitizedLine } from "../../../shared/ownership/words.ts";
 import {
   allManagers,
@@ -16,7 +17,6 @@ import {
   planRetirement,
 } from "../../checks/rules/public.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";
-import { composePatchFromStdin } from "./scripts.ts";
 
 /** What a retirement does to one object. Holds no live object, since there may be thousands. */
 export interface RetiredObject {
@@ -32,8 +32,9 @@ export interface RetiredObject {
   readonly withheld: readonly string[];
   /** Why there is no command, although something is left to retire. */
   readonly problem?: string;
+  /** The command with its patch in the line. Absent if that is too long for a command line. */
   readonly command?: string;
-  readonly undoCommand?: string;
+  readonly patch?: PatchCommand;
 }
 
 /** Undefined if the object has no entry of that manager which can be retired. */
@@ -81,11 +82,10 @@ export function planObjectRetirement(file: string, givenSnapshot: Snapshot, mana
   if (step === undefined) return { ...planned, ...(obstacle !== undefined && { problem: obstacle }) };
   const harm = findCommandHarm({ kind: "jsonPatch", operations: step.operations }, snapshot);
   if (harm !== undefined) return withoutCommand(entries, `retiring it would ${harm}`);
+  const patch = toPatchCommand(step.target, step.operations, step.undoOperations);
+  if (patch === undefined) return withoutCommand(entries, "its name is not safe on a command line");
   const line = buildPatchCommand(step.target, "retire it", step.operations)?.line;
-  const command = line !== undefined && line.length <= maxCommandLength ? line : composePatchFromStdin(step.target, step.operations);
-  const undoCommand = composePatchFromStdin(step.target, step.undoOperations);
-  if (command === undefined || undoCommand === undefined) return withoutCommand(entries, "its name is not safe on a command line");
-  return { ...planned, command, undoCommand };
+  return { ...planned, ...(line !== undefined && line.length <= maxCommandLength && { command: line }), patch };
 }
 
 /**
@@ -117,7 +117,7 @@ function listManagerNames(entries: readonly ManagedFieldsEntry[]): readonly stri
 /** Formats the plan: the verdict first, then each object with its preview. */
 export function formatRetirements(objects: readonly RetiredObject[]): string {
   const count = (matches: (object: RetiredObject) => boolean): number => objects.filter(matches).length;
-  const [readyCount, problemCount] = [count(({ command }) => command !== undefined), count(({ problem }) => problem !== undefined)];
+  const [readyCount, problemCount] = [count(({ patch }) => patch !== undefined), count(({ problem }) => problem !== undefined)];
   const removedCount = objects.reduce((sum, { removed }) => sum + removed.length, 0);
   const verdicts = [
     readyCount === 0

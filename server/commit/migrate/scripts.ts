@@ -1,21 +1,19 @@
-/** Writes the shell scripts of a migration or retirement. Invariant: an existing file is never overwritten. */
-import { writeFile } from "node:fs/promises";
+/**
+ * Writes the scripts of a migration or retirement, with their patch files beside them.
+ * Invariant: one object that is refused does not stop the others, but is named and fails the script.
+ */
 import path from "node:path";
-import { printJson } from "../../../shared/fieldpath/json.ts";
-import type { Value } from "../../../shared/fieldpath/value.ts";
-import {
-  addUidTest,
-  composeKubectlCommand,
-  formatResourceArgument,
-  type KubectlObjectTarget,
-} from "../../../shared/ownership/text/kubectlCommands.ts";
-import { escapeInvisibleCharacters } from "../../checks/printers/public.ts";
-import { getErrorCode, readRegularFile } from "../../io/files/public.ts";
+import { composeCommandLine } from "../../../shared/ownership/text/kubectlCommands.ts";
+import { formatObjectKey } from "../../../shared/ownership/words.ts";
+import { type WriteProblem, writeNewFile } from "./newFile.ts";
+import { type PatchFile, writePatchFiles } from "./patchFiles.ts";
 
-/** Builds a `kubectl patch` with a here-document, since managedFields can exceed the size limit of an argument. */
-export function composePatchFromStdin(target: KubectlObjectTarget, operations: readonly Value[]): string | undefined {
-  const command = composeKubectlCommand(target, ["patch", formatResourceArgument(target), "--type=json", "--patch-file=/dev/stdin"]);
-  return command && `${command} <<'END'\n${escapeInvisibleCharacters(printJson(addUidTest(target, operations)))}\nEND`;
+export interface Script {
+  /** The lines of its heading. */
+  readonly comments: readonly string[];
+  readonly patches: readonly PatchFile[];
+  /** What it says of an object whose patch fails, after the object's name. */
+  readonly failureText: string;
 }
 
 export interface ScriptPlace {
@@ -26,30 +24,58 @@ export interface ScriptPlace {
   readonly flag: string;
 }
 
+interface Shell {
+  /** The words before a script's name that run it. */
+  readonly runner: readonly string[];
+  readonly start: readonly string[];
+  /** Follows a command, and prints `message` if that has failed. */
+  composeFailureCheck(message: string): string;
+}
+
+const posixShell: Shell = {
+  runner: ["sh"],
+  start: ['here=$(dirname -- "$0")', "failed=0"],
+  composeFailureCheck: (message) => `[ $? -eq 0 ] || { failed=1; echo '${message}' >&2; }`,
+};
+
+const powerShell: Shell = {
+  runner: process.platform === "win32" ? ["powershell", "-File"] : ["pwsh", "-File"],
+  start: ["$here = $PSScriptRoot", "$failed = 0"],
+  composeFailureCheck: (message) => `if (-not $?) { $failed = 1; [Console]::Error.WriteLine('${message}') }`,
+};
+
+function chooseShell(scriptName: string | undefined): Shell {
+  return scriptName?.toLowerCase().endsWith(".ps1") ? powerShell : posixShell;
+}
+
+/** The line that runs a written script. */
+export function composeScriptLine(name: string): string {
+  const words = [...chooseShell(name).runner, name];
+  return composeCommandLine(words) ?? words.join(" ");
+}
+
 /** Writes a script, or reuses an identical one. Returns its name or an error. */
 export async function writeScript(
-  parts: readonly string[],
+  script: Script,
   { cwd, name, defaultName, flag }: ScriptPlace,
-): Promise<{ readonly name: string } | { readonly problem: string }> {
-  if (parts.reduce((sum, { length }) => sum + length, 0) > maxScriptLength)
-    return { problem: "the managedFields of so many objects don't fit into one file: migrate fewer at a time" };
-  const text = parts.map((part) => `${part}\n`).join("");
+): Promise<{ readonly name: string } | WriteProblem> {
+  const text = printScript(script, chooseShell(name));
   const names =
     name === undefined ? Array.from({ length: 99 }, (_, index) => `${defaultName}${index === 0 ? "" : `-${index + 1}`}.sh`) : [name];
   for (const candidate of names) {
-    const file = path.resolve(cwd, candidate);
-    try {
-      await writeFile(file, text, { flag: "wx" });
-      return { name: candidate };
-    } catch (error) {
-      if (getErrorCode(error) !== "EEXIST")
-        return { problem: `cannot write ${candidate}: ${error instanceof Error ? error.message : String(error)}` };
-      const existingText = await readRegularFile(file, maxScriptLength).then(String, () => undefined);
-      if (existingText === text) return { name: candidate };
-    }
+    const outcome = await writeNewFile(cwd, candidate, text);
+    if (outcome === "taken") continue;
+    if (outcome !== "written") return outcome;
+    return (await writePatchFiles(script.patches, path.dirname(path.resolve(cwd, candidate)))) ?? { name: candidate };
   }
   return { problem: `${names.at(-1)} is there already and is not written over: name another file with ${flag}` };
 }
 
-/** Enough for tens of thousands of objects. */
-const maxScriptLength = 100 * 1024 * 1024;
+function printScript({ comments, patches, failureText }: Script, shell: Shell): string {
+  const commands = patches.flatMap(({ object, lineWithoutPatch, name }) => [
+    `${lineWithoutPatch} --patch-file "$here/${name}"`,
+    // The shells escape quotes differently, so a name keeps only the characters that are inert in both.
+    shell.composeFailureCheck(`${formatObjectKey(object).replace(/[^\w ./:@-]/g, "?")} ${failureText}`),
+  ]);
+  return [...comments.map((comment) => `# ${comment}`), ...shell.start, ...commands, "exit $failed", ""].join("\n");
+}

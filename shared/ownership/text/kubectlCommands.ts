@@ -6,13 +6,14 @@
  */
 
 import { kubectlManager } from "../../apply/lastApplied.ts";
+import { equalValues } from "../../fieldpath/compare.ts";
 import { printJson } from "../../fieldpath/json.ts";
 import { toJsonPointer } from "../../fieldpath/jsonPointer.ts";
 import type { FieldPath } from "../../fieldpath/pathElement.ts";
 import { stringAt, type Value } from "../../fieldpath/value.ts";
 import { type KeyPath, valueAtKeyPath } from "../../manifest/setValue.ts";
 import type { CommandEffect } from "../commandEffect.ts";
-import type { AdvisedCommand } from "../finding.ts";
+import type { AdvisedCommand, PatchCommand } from "../finding.ts";
 import type { LiveObject, LiveSource, Snapshot } from "../snapshot.ts";
 
 /** The cluster and namespace that a command targets. */
@@ -88,21 +89,43 @@ export function composeCommandLine(words: readonly string[]): string | undefined
   return unsafeCharacterPattern.test(line) ? undefined : line;
 }
 
-/** Builds a `kubectl patch` command from JSON patch operations. */
-function composePatchCommand(target: KubectlObjectTarget, operations: readonly Value[]): string | undefined {
-  const patch = printJson(addUidTest(target, operations));
-  return composeKubectlCommand(target, ["patch", formatResourceArgument(target), "--type=json", "-p", patch]);
+/** The parts of a command that sends a JSON patch. Undefined if the object's name is not safe on a command line. */
+export function toPatchCommand(
+  target: KubectlObjectTarget,
+  operations: readonly Value[],
+  undoOperations?: readonly Value[],
+): PatchCommand | undefined {
+  const lineWithoutPatch = composeKubectlCommand(target, ["patch", formatResourceArgument(target), "--type=json"]);
+  if (lineWithoutPatch === undefined) return undefined;
+  const { live, namespace } = target;
+  return {
+    object: { kind: stringAt(live.object, "kind") ?? "", namespace, name: stringAt(live.object, "metadata", "name") ?? "" },
+    lineWithoutPatch,
+    body: printJson(addUidTest(target, operations)),
+    undoBody: undoOperations && printJson(addUidTest(target, undoOperations)),
+  };
 }
 
 /** The context of an object that was saved to a file is not known, so its patch first tests the uid. */
-export function addUidTest({ source, live }: KubectlObjectTarget, operations: readonly Value[]): readonly Value[] {
+function addUidTest({ source, live }: KubectlObjectTarget, operations: readonly Value[]): readonly Value[] {
   const uid = source.from === "file" ? getUid(live) : undefined;
-  return uid === undefined ? operations : [createPatchOperation("test", ["metadata", "uid"], uid), ...operations];
+  if (uid === undefined) return operations;
+  const uidTest = createPatchOperation("test", ["metadata", "uid"], uid);
+  return [uidTest, ...operations.filter((operation) => !equalValues(operation, uidTest))];
 }
 
 /** A finding's command that sends a JSON patch. The patch is its own model. */
-export function buildPatchCommand(target: KubectlObjectTarget, purpose: string, operations: readonly Value[]): AdvisedCommand | undefined {
-  return toAdvisedCommand(target.source, purpose, composePatchCommand(target, operations), { kind: "jsonPatch", operations });
+export function buildPatchCommand(
+  target: KubectlObjectTarget,
+  purpose: string,
+  operations: readonly Value[],
+  undoOperations?: readonly Value[],
+): AdvisedCommand | undefined {
+  const patch = toPatchCommand(target, operations, undoOperations);
+  if (patch === undefined) return undefined;
+  const line = composeKubectlCommand(target, ["patch", formatResourceArgument(target), "--type=json", "-p", patch.body]);
+  const command = toAdvisedCommand(target.source, purpose, line, { kind: "jsonPatch", operations });
+  return command && { ...command, patch };
 }
 
 export function getUid({ object }: LiveObject): string | undefined {

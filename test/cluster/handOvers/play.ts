@@ -156,7 +156,9 @@ async function play(
   ]);
   const { code, stderr } = await runCure();
   assert.equal(code, 0, stderr);
-  assert.notEqual((await runCure()).code, 0, "the cure refuses a second run");
+  const patched = await readLive();
+  await runCure();
+  assert.deepEqual(listLeaves(await readLive()), listLeaves(patched), "a second run of the cure changes no value");
   await deploy(to, manifest, false);
   const afterFirstApply = listLeaves(await readLive());
   await deploy(to, manifest, false);

@@ -1,8 +1,9 @@
 /** Builds the snapshot that the deployer's next run sees after a command. */
+import { encodeManagedFields } from "../../../../shared/apply/managedFields.ts";
 import { predictUpdate } from "../../../../shared/apply/predictUpdate.ts";
 import { applyJsonMergePatch } from "../../../../shared/clientside/jsonMerge.ts";
 import { applyJsonPatch } from "../../../../shared/clientside/jsonPatch.ts";
-import { asMap, type Value } from "../../../../shared/fieldpath/value.ts";
+import { asMap, type Value, valueAt, withEntry } from "../../../../shared/fieldpath/value.ts";
 import type { CommandEffect, LiveObjectEffect } from "../../../../shared/ownership/commandEffect.ts";
 import type { LiveObject, Snapshot } from "../../../../shared/ownership/snapshot.ts";
 
@@ -20,7 +21,8 @@ export function simulateCommand(snapshot: Snapshot, effect: LiveObjectEffect): S
   const subresource = effect.kind === "mergePatch" ? (effect.subresource ?? "") : "";
   const { type, resetFields } = kind;
   const managedFields = predictUpdate({ live: live.live, object, type, manager: "kubectl-patch", subresource, resetFields });
-  const patched: LiveObject = { object, managedFields, problems: [] };
+  const metadata = withEntry(asMap(valueAt(object, "metadata")), "managedFields", encodeManagedFields(managedFields));
+  const patched: LiveObject = { object: withEntry(asMap(object), "metadata", metadata), managedFields, problems: [] };
   return { ...snapshot, live: { ...live, live: patched } };
 }
 

@@ -16,6 +16,6 @@ export function planLiveRemoval(
   const removable = leftovers.filter(({ path }) => describeRemovalHarm(snapshot, path) === undefined);
   const step = target && planValueRemoval(snapshot, target, removable);
   if (step === undefined || findRefusedRemovals(snapshot, step).length > 0) return undefined;
-  const command = buildPatchCommand(step.target, "remove the leftovers", step.operations);
+  const command = buildPatchCommand(step.target, "remove the leftovers", step.operations, step.undoOperations);
   return command === undefined || command.line.length > maxCommandLength ? undefined : { command, step };
 }

@@ -1,17 +1,27 @@
 /**
  * Builds the JSON patches of a retirement, and those that undo them.
- * Invariant: a patch tests all that it changes, so it fails as a whole if the object has changed since it was read. It does not test
- * `resourceVersion`, which every status write changes, except where the values are secret.
+ * Invariant: a patch starts with tests, so it fails as a whole if what it changes is no longer as it was read. A status write passes them,
+ * although it changes `resourceVersion` and the order of managedFields.
  */
+import { normalizeAsServerStores, normalizeCustomResourceMetadata } from "../../../../shared/apply/asStored.ts";
+import { lastAppliedAnnotation } from "../../../../shared/apply/lastApplied.ts";
 import { encodeManagedFields, serializeManagerIdentity, sortManagedFieldsEntries } from "../../../../shared/apply/managedFields.ts";
 import type { ManagedFieldsEntry } from "../../../../shared/apply/model.ts";
+import { applyJsonPatch } from "../../../../shared/clientside/jsonPatch.ts";
 import { compareValues } from "../../../../shared/fieldpath/compare.ts";
-import type { FieldPath } from "../../../../shared/fieldpath/pathElement.ts";
-import { listAt, stringAt, type Value } from "../../../../shared/fieldpath/value.ts";
+import { type FieldPath, fieldPath } from "../../../../shared/fieldpath/pathElement.ts";
+import { emptySet, hasAtOrBelow } from "../../../../shared/fieldpath/set.ts";
+import { asMap, listAt, stringAt, type Value, valueAt } from "../../../../shared/fieldpath/value.ts";
 import { toKeyPath } from "../../../../shared/manifest/keyPaths.ts";
-import { valueAtKeyPath } from "../../../../shared/manifest/setValue.ts";
-import type { LiveObject, Snapshot } from "../../../../shared/ownership/snapshot.ts";
+import { type KeyPath, valueAtKeyPath } from "../../../../shared/manifest/setValue.ts";
+import { hasSecretKind } from "../../../../shared/ownership/secrets.ts";
+import type { KindInfo, LiveObject, Snapshot } from "../../../../shared/ownership/snapshot.ts";
 import { createMergeKeyTests, createPatchOperation } from "../../../../shared/ownership/text/kubectlCommands.ts";
+import { findEntriesBlockingApply } from "../../../../shared/ownership/validation/oldVersionEntries.ts";
+import { findDefaultOfLiveField } from "../../../../shared/ownership/writes/defaults.ts";
+import { isBuiltInKind } from "../../../../shared/schema/bundled.ts";
+import { getFieldType } from "../../../../shared/schema/resolve.ts";
+import { valueAtPath } from "../../../../shared/typed/atPath.ts";
 
 export interface ReversiblePatch {
   readonly operations: readonly Value[];
@@ -24,35 +34,83 @@ export interface EntryChange {
   readonly after?: ManagedFieldsEntry | undefined;
 }
 
-/** Undefined if an entry is not found in the object as it was read. */
-export function buildEntryPatch({ object, managedFields }: LiveObject, changes: readonly EntryChange[]): ReversiblePatch | undefined {
-  const changedEntries = new Set(changes.map(({ before }) => before));
-  const entriesAfter = sortManagedFieldsEntries([
-    ...managedFields.filter((entry) => !changedEntries.has(entry)),
-    ...changes.flatMap(({ after }) => after ?? []),
-  ]);
-  const operations = listEntryOperations(listAt(object, "metadata", "managedFields"), changes);
-  const reverseChanges = changes.map(({ before, after }) => ({ before: after, after: before }));
-  const undoOperations = listEntryOperations(entriesAfter.map(encodeEntry), reverseChanges);
-  return operations && undoOperations && { operations, undoOperations };
+/**
+ * Appends the changed entries, which needs no index: of two entries with one identity the server keeps the later, and it drops an entry
+ * without fields. Undefined if an entry is not found in the object as it was read.
+ */
+export function buildEntryPatch(snapshot: Snapshot, live: LiveObject, changes: readonly EntryChange[]): ReversiblePatch | undefined {
+  const { kind } = snapshot;
+  const storedEntries = listAt(live.object, "metadata", "managedFields");
+  const changedEntries = changes.flatMap(({ before }) => before ?? []);
+  const newEntries = changes.flatMap(({ after }) => after ?? []);
+  const entriesAfter = sortManagedFieldsEntries([...live.managedFields.filter((entry) => !changedEntries.includes(entry)), ...newEntries]);
+  const tests = listUnchangedTests(kind, live, storedEntries, changedEntries);
+  const undoTests = listUnchangedTests(kind, live, entriesAfter.map(encodeEntry), newEntries);
+  if (tests === undefined || undoTests === undefined) return undefined;
+  // The server converts the object even for an empty entry, so one at a version that it cannot convert to is removed by its index.
+  const blockingEntries = findEntriesBlockingApply(snapshot).map(({ entry }) => entry);
+  const removals = changes.filter(({ before, after }) => after === undefined && blockingEntries.some((entry) => entry === before));
+  const removedIndexes = removals.flatMap(({ before }) => (before ? findStoredIndex(storedEntries, before) : [])).sort((a, b) => b - a);
+  return {
+    operations: [
+      ...tests,
+      ...removedIndexes.flatMap((index) => [
+        createPatchOperation("test", ["metadata", "managedFields", index], storedEntries[index]),
+        createPatchOperation("remove", ["metadata", "managedFields", index]),
+      ]),
+      ...changes.flatMap((change) => (removals.includes(change) ? [] : appendEntry(change.before, change.after))),
+    ],
+    undoOperations: [...undoTests, ...changes.flatMap(({ before, after }) => appendEntry(after, before))],
+  };
 }
 
-function listEntryOperations(storedEntries: readonly Value[], changes: readonly EntryChange[]): readonly Value[] | undefined {
-  const toKeys = (index: number | "-") => ["metadata", "managedFields", index];
-  const located = changes.flatMap(({ before, after }) => (before ? { index: findStoredIndex(storedEntries, before), after } : []));
-  if (located.some(({ index }) => index < 0)) return undefined;
+function appendEntry(oldEntry: ManagedFieldsEntry | undefined, newEntry: ManagedFieldsEntry | undefined): readonly Value[] {
+  const entry = newEntry ?? (oldEntry && { ...oldEntry, fields: emptySet });
+  return entry === undefined ? [] : [createPatchOperation("add", ["metadata", "managedFields", "-"], encodeEntry(entry))];
+}
+
+/** A test needs an index. Where a status write may move an entry, the values that it describes are tested in its place. */
+function listUnchangedTests(
+  kind: KindInfo,
+  live: LiveObject,
+  storedEntries: readonly Value[],
+  entries: readonly ManagedFieldsEntry[],
+): readonly Value[] | undefined {
+  const indexes = entries.map((entry) => findStoredIndex(storedEntries, entry));
+  if (indexes.includes(-1)) return undefined;
+  const firstMovable = mayHaveStatus(kind, live) ? storedEntries.findIndex(isMovedByStatusWrite) : -1;
+  const fixedIndexes = indexes.filter((index) => firstMovable === -1 || index < firstMovable);
   return [
-    ...located.map(({ index }) => createPatchOperation("test", toKeys(index), storedEntries[index])),
-    // Going from the end keeps the remaining indexes valid.
-    ...located
-      .toSorted((a, b) => b.index - a.index)
-      .map(({ index, after }) =>
-        after === undefined
-          ? createPatchOperation("remove", toKeys(index))
-          : createPatchOperation("replace", toKeys(index), encodeEntry(after)),
-      ),
-    ...changes.flatMap(({ before, after }) => (before || !after ? [] : [createPatchOperation("add", toKeys("-"), encodeEntry(after))])),
+    ...fixedIndexes.map((index) => createPatchOperation("test", ["metadata", "managedFields", index], storedEntries[index])),
+    ...(fixedIndexes.length < indexes.length ? listContentTests(kind, live) : []),
   ];
+}
+
+function mayHaveStatus(kind: KindInfo, { object }: LiveObject): boolean {
+  if (hasSecretKind(object)) return false;
+  return valueAt(object, "status") !== undefined || getFieldType(kind.type, "status") !== undefined;
+}
+
+/** The server sorts Apply entries first, and then by time. A first apply of the status therefore moves all Update entries. */
+function isMovedByStatusWrite(storedEntry: Value): boolean {
+  const isOfStatus = stringAt(storedEntry, "subresource") === "status" || valueAt(storedEntry, "fieldsV1", "f:status") !== undefined;
+  return isOfStatus || stringAt(storedEntry, "operation") !== "Apply";
+}
+
+/** A write that passes these tests has changed no value, or has only added an annotation. */
+function listContentTests({ resetFields }: KindInfo, { object }: LiveObject): readonly Value[] {
+  // The generation stands for everything outside the metadata, but counts status writes too unless the status is a subresource.
+  const hasGeneration = valueAt(object, "metadata", "generation") !== undefined && hasAtOrBelow(resetFields, fieldPath("status"));
+  const contentKeys = [...asMap(object).keys()].filter((key) => !["apiVersion", "kind", "metadata", "status"].includes(key));
+  // The last-applied annotation only repeats the other values.
+  const annotationKeys = [...asMap(valueAt(object, "metadata", "annotations")).keys()].filter((key) => key !== lastAppliedAnnotation);
+  const keyPaths = [
+    ...["uid", "labels", "finalizers", "ownerReferences"].map((key) => ["metadata", key]),
+    ...annotationKeys.map((key) => ["metadata", "annotations", key]),
+    ...(hasGeneration ? [["metadata", "generation"]] : contentKeys.map((key) => [key])),
+  ];
+  // The server takes a missing key for null.
+  return keyPaths.map((keys) => createPatchOperation("test", keys, valueAt(object, ...keys) ?? null));
 }
 
 /** -1 unless the entry is stored exactly once: of two with the same identity, the server keeps only one. */
@@ -71,7 +129,8 @@ function encodeEntry(entry: ManagedFieldsEntry): Value {
 }
 
 /** Removes live values. Undefined if one is not found. Secret values are never included: the patch then tests the whole object's version. */
-export function buildRemovalPatch({ object, kind }: Snapshot, live: LiveObject, paths: readonly FieldPath[]): ReversiblePatch | undefined {
+export function buildRemovalPatch(snapshot: Snapshot, live: LiveObject, paths: readonly FieldPath[]): ReversiblePatch | undefined {
+  const { object, kind } = snapshot;
   const fields = paths.flatMap((path) => {
     const keys = toKeyPath(live.object, path, kind.type);
     return keys === undefined ? [] : { path, keys, value: valueAtKeyPath(live.object, keys) };
@@ -86,30 +145,48 @@ export function buildRemovalPatch({ object, kind }: Snapshot, live: LiveObject, 
         ]);
   // List items are removed back to front, so that the remaining indexes stay valid.
   const lastFirst = fields.toSorted((a, b) => compareValues(b.keys, a.keys));
+  const removals = lastFirst.map(({ keys }) => createPatchOperation("remove", keys));
+  const patched = applyJsonPatch(live.object, removals);
+  if ("refusal" in patched) return undefined;
+  const stored = (isBuiltInKind(object) ? normalizeAsServerStores : normalizeCustomResourceMetadata)(patched.value, null, kind.type);
+  // An `add` would overwrite what somebody has written there since.
+  const testAbsence = (path: FieldPath, keys: KeyPath): readonly Value[] =>
+    typeof keys.at(-1) === "string" &&
+    valueAtPath(stored, path, kind.type) === undefined &&
+    findDefaultOfLiveField(snapshot, path) === "none"
+      ? [createPatchOperation("test", keys, null)]
+      : [];
   return {
-    operations: [...tests, ...lastFirst.map(({ keys }) => createPatchOperation("remove", keys))],
-    undoOperations: lastFirst.toReversed().flatMap(({ path, keys, value }, index, firstFirst) => [
-      // The server drops a list or map with its last item.
-      ...listEmptiedParents(live.object, keys, firstFirst.slice(0, index), fields),
-      ...createMergeKeyTests(live.object, path.slice(0, -1), keys),
-      createPatchOperation("add", keys, value),
-    ]),
+    operations: [...tests, ...removals],
+    undoOperations: lastFirst.toReversed().flatMap(({ path, keys, value }, index, firstFirst) => {
+      const parentKeys = keys.slice(0, -1);
+      const emptyParent = findEmptiedParent(live.object, keys, firstFirst.slice(0, index), fields);
+      return [
+        // The server drops a list or map with its last item.
+        ...(emptyParent === undefined
+          ? []
+          : [...testAbsence(path.slice(0, -1), parentKeys), createPatchOperation("add", parentKeys, emptyParent)]),
+        ...createMergeKeyTests(live.object, path.slice(0, -1), keys),
+        ...testAbsence(path, keys),
+        createPatchOperation("add", keys, value),
+      ];
+    }),
   };
 }
 
-type RemovedValue = { readonly keys: readonly (string | number)[] };
+type RemovedValue = { readonly keys: KeyPath };
 
-/** The operation that restores the parent of `keys`, if the removal emptied it and no earlier operation has restored it. */
-function listEmptiedParents(
+/** The empty parent of `keys`, if the removal emptied it and no earlier operation has restored it. */
+function findEmptiedParent(
   object: Value,
-  keys: RemovedValue["keys"],
+  keys: KeyPath,
   restored: readonly RemovedValue[],
   removed: readonly RemovedValue[],
-): readonly Value[] {
+): Value | undefined {
   const parentKeys = keys.slice(0, -1);
   const isSibling = (other: RemovedValue): boolean => compareValues(other.keys.slice(0, -1), parentKeys) === 0;
   const parent = valueAtKeyPath(object, parentKeys);
   const childCount = parent instanceof Map ? parent.size : listAt(parent).length;
-  if (restored.some(isSibling) || removed.filter(isSibling).length < childCount) return [];
-  return [createPatchOperation("add", parentKeys, parent instanceof Map ? new Map() : [])];
+  if (restored.some(isSibling) || removed.filter(isSibling).length < childCount) return undefined;
+  return parent instanceof Map ? new Map() : [];
 }

@@ -173,7 +173,7 @@ function planMerge({ snapshot, applier, target, entries, withheld }: StepRequest
     const fields = union(ownEntry?.fields ?? emptySet, passedFields);
     changes.push({ before: ownEntry, after: { ...identity, time: (ownEntry ?? entries[0])?.time, fields } });
   }
-  const patch = buildEntryPatch(target.live, changes);
+  const patch = buildEntryPatch(snapshot, target.live, changes);
   const patched = patch && simulateCommand(snapshot, { kind: "jsonPatch", operations: patch.operations });
   if (patch === undefined || patched === undefined) return undefined;
   // The merged entry has more than the file, which would suggest a partial file.

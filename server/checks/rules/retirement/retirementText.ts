@@ -87,7 +87,8 @@ export const maxCommandLength = 100_000;
 const getCommandBuilder = memoize((snapshot: Snapshot) =>
   memoize((retirement: Retirement): AdvisedCommand | undefined => {
     const { step } = retirement;
-    const command = step && buildPatchCommand(step.target, describePurpose(snapshot, retirement, step), step.operations);
+    const command =
+      step && buildPatchCommand(step.target, describePurpose(snapshot, retirement, step), step.operations, step.undoOperations);
     if (command === undefined || command.line.length > maxCommandLength) return undefined;
     return { ...command, preview: describeRetirement(snapshot, retirement), previewLine: composeRetireCommand(retirement.entries) };
   }),

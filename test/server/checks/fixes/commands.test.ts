@@ -131,8 +131,8 @@ data:
     `kubectl patch configmap/web --type=json -p '${JSON.stringify([
       { op: "test", path: "/metadata/managedFields/0", value: toEntry("Update", { "f:a": {}, "f:b": {} }) },
       { op: "test", path: "/metadata/managedFields/2", value: toEntry("Apply", { "f:b": {} }) },
-      { op: "replace", path: "/metadata/managedFields/2", value: toEntry("Apply", { "f:a": {}, "f:b": {} }) },
-      { op: "remove", path: "/metadata/managedFields/0" },
+      { op: "add", path: "/metadata/managedFields/-", value: { ...toEntry("Update", {}), fieldsV1: {} } },
+      { op: "add", path: "/metadata/managedFields/-", value: toEntry("Apply", { "f:a": {}, "f:b": {} }) },
     ])}' '--context=it'"'"'s' --namespace=shop`,
   ));
 
@@ -174,7 +174,7 @@ test.each([
     `\n//- manifest\nkind: ConfigMap\n${data}\n//- live context=prod\nmetadata: { name: web, namespace: shop, resourceVersion: "7" }\ndata:\n  a: old   # ${owners}\n  b: x     # ${owners}\n`;
   const nobodys = `@${nobody}=Update`;
   expect(fixTitles(live(`@ci ${nobodys}`))[0]).toBe(title);
-  expect(commandsOf(live(`@ci ${nobodys}`))["hand-over"]).toContain('{"op":"remove","path":"/metadata/managedFields/1"}]');
+  expect(commandsOf(live(`@ci ${nobodys}`))["hand-over"]).toContain(`"fieldsV1":{},"manager":"${nobody}","operation":"Update"}}]`);
 });
 
 describe("removing live fields that no apply deletes", () => {

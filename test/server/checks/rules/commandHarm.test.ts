@@ -15,9 +15,8 @@ const modelsByFile: Readonly<Record<string, string>> = {
   "server/checks/rules/retirement/retirementText.ts": "it names migrate, which only prints a preview",
   "server/checks/fixes/force.ts": "afterCommand",
   "server/commit/migrate/commands.ts": "findMigrationHarm, in plan.ts",
-  "server/commit/migrate/plan.ts": "it names the undo script",
-  "server/commit/migrate/scripts.ts": "findCommandHarm, in retirements.ts",
-  "server/cli/retire.ts": "it names the scripts of retirements.ts",
+  "server/commit/migrate/patchFiles.ts": "it names the file of a patch that has been judged",
+  "server/commit/migrate/scripts.ts": "it names a script of such files",
 };
 
 test("every file that composes a command line gives it a model", () => {

@@ -1,5 +1,5 @@
 /** Former deployers and edits by hand on the command line, against saved objects. */
-import { cpSync, existsSync } from "node:fs";
+import { cpSync, existsSync, readFileSync } from "node:fs";
 import path from "node:path";
 import { describe, expect, test } from "vitest";
 import type { JsonReport } from "../../../../server/cli/jsonReport.ts";
@@ -104,8 +104,22 @@ describe("migrate --retire", () => {
   test("prints the preview and a command that tests the uid of a saved object, and writes the undo", async () => {
     const { root, run } = open(entries);
     const { code, stdout } = await run("migrate --retire all");
-    expect(stdout).toMatch(/pass from "jenkins" to "ci".*\n {2}The next apply then deletes data\.old .*"path":"\/metadata\/uid"/s);
+    const [undoFile, file] = [...stdout.matchAll(/^kubectl patch [^"'\n]* --patch-file (\S+)$/gm)].map(([, name = ""]) => name);
+    expect(stdout).toContain("ConfigMap shop/flags has changed: preview again");
+    for (const name of [undoFile, file])
+      expect(JSON.parse(readFileSync(path.join(root, name ?? ""), "utf8"))[0]).toEqual({ op: "test", path: "/metadata/uid", value: "1" });
     expect([code, existsSync(path.join(root, "undo-retirement.sh"))]).toEqual([1, true]);
+  });
+
+  test("the command in JSON is self-contained", async () => {
+    const { commands } = JSON.parse((await open(entries).run("migrate --retire all -o json")).stdout);
+    expect(commands).toEqual([expect.stringMatching(/^kubectl patch configmap\/flags --type=json -p '\[/)]);
+  });
+
+  test("a script whose name ends in .ps1 is for PowerShell", async () => {
+    const { root, run } = open(entries);
+    expect((await run("migrate --retire all --script retire.ps1")).stdout).toMatch(/-File retire\.ps1\n$/);
+    expect(readFileSync(path.join(root, "retire.ps1"), "utf8")).toMatch(/\$PSScriptRoot.*ConfigMap shop\/flags was not patched/s);
   });
 
   test("check names this command in place of the patch, which --full-commands and JSON have", async () => {

@@ -50,7 +50,7 @@ kubectl apply --server-side -f web.yaml --context=prod --namespace=shop
 `);
   expect({ code, stderr }).toEqual({ code: 1, stderr: "" });
   expect(readFileSync(path.join(root, "undo-migration.sh"), "utf8")).toMatch(
-    /^(# .*\n){2}(kubectl patch configmap\/(api|job|web) --type=json --patch-file=\/dev\/stdin --context=prod --namespace=shop <<'END'\n\[.*\]\nEND\n){3}$/,
+    /^(# .*\n){2}here=.*\nfailed=0\n(kubectl patch configmap\/(api|job|web) --type=json --context=prod --namespace=shop --patch-file "\$here\/ownership-patches\/undo-configmap-\3-\w+\.json-patch"\n.*ConfigMap shop\/\3 was not restored.*\n){3}exit \$failed\n$/,
   );
 });
 
@@ -152,7 +152,7 @@ test("an existing undo file is never overwritten", async () => {
     stdout: "",
     stderr: "error: undo-migration.sh is there already and is not written over: name another file with --undo\n",
   });
-  expect(readdirSync(root).sort()).toEqual(["mine.sh", "undo-migration-2.sh", "undo-migration.sh", "web.yaml"]);
+  expect(readdirSync(root).sort()).toEqual(["mine.sh", "ownership-patches", "undo-migration-2.sh", "undo-migration.sh", "web.yaml"]);
   expect(readFileSync(path.join(root, "undo-migration.sh"), "utf8")).toBe("other commands");
 });
 

@@ -1,0 +1,22 @@
+/** Writes a file without ever overwriting one. */
+import { writeFile } from "node:fs/promises";
+import path from "node:path";
+import { getErrorCode, readRegularFile } from "../../io/files/public.ts";
+
+export interface WriteProblem {
+  readonly problem: string;
+}
+
+/** A file that has this text already counts as written. `taken`: it has another. */
+export async function writeNewFile(folder: string, name: string, text: string): Promise<"written" | "taken" | WriteProblem> {
+  const file = path.resolve(folder, name);
+  try {
+    await writeFile(file, text, { flag: "wx" });
+    return "written";
+  } catch (error) {
+    if (getErrorCode(error) !== "EEXIST")
+      return { problem: `cannot write ${name}: ${error instanceof Error ? error.message : String(error)}` };
+    const existingText = await readRegularFile(file, Buffer.byteLength(text)).then(String, () => undefined);
+    return existingText === text ? "written" : "taken";
+  }
+}

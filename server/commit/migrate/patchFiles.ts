@@ -1,0 +1,84 @@
+/**
+ * Writes JSON patches to files for `kubectl patch --patch-file`. Such a line is short and has no inner quotes, so every shell passes it on.
+ * Invariant: a file is named after its content, so none is ever overwritten.
+ */
+import { createHash } from "node:crypto";
+import { mkdir } from "node:fs/promises";
+import path from "node:path";
+import type { AdvisedCommand, PatchCommand } from "../../../shared/ownership/finding.ts";
+import { composeCommandLine } from "../../../shared/ownership/text/kubectlCommands.ts";
+import { escapeInvisibleCharacters } from "../../checks/printers/public.ts";
+import { type WriteProblem, writeNewFile } from "./newFile.ts";
+
+export interface PatchFile extends Pick<PatchCommand, "object" | "lineWithoutPatch"> {
+  /** Relative to the folder that it is written for, with forward slashes. It needs no quoting. */
+  readonly name: string;
+  readonly text: string;
+}
+
+const patchFolder = "ownership-patches";
+
+/** With `.json`, `kubectl apply -R`, Flux and Argo CD would take a patch for a manifest. */
+const patchExtension = ".json-patch";
+
+export function toPatchFile({ object, lineWithoutPatch, body }: PatchCommand, prefix: "" | "undo-" = ""): PatchFile {
+  const text = `${escapeInvisibleCharacters(body)}\n`;
+  const digest = createHash("sha256").update(text).digest("hex").slice(0, 10);
+  const stem = `${object.kind}-${object.name}`
+    .toLowerCase()
+    .replace(/[^a-z\d-]/g, "-")
+    .slice(0, 60);
+  return { object, lineWithoutPatch, name: `${patchFolder}/${prefix}${stem}-${digest}${patchExtension}`, text };
+}
+
+export function toUndoFile(patch: PatchCommand): PatchFile | undefined {
+  return patch.undoBody === undefined ? undefined : toPatchFile({ ...patch, body: patch.undoBody }, "undo-");
+}
+
+/** The line that sends a file which was written for `folder`, a path from where the line is run. */
+export function composePatchFileLine({ lineWithoutPatch, name }: PatchFile, folder = "."): string {
+  const file = path.posix.join(folder.replaceAll(path.sep, "/"), name);
+  return `${lineWithoutPatch} --patch-file ${composeCommandLine([file]) ?? name}`;
+}
+
+/** Undefined if all files are there afterwards. */
+export async function writePatchFiles(files: readonly PatchFile[], folder: string): Promise<WriteProblem | undefined> {
+  // If the folder cannot be made, the first write says why.
+  if (files.length > 0) await mkdir(path.join(folder, patchFolder)).catch(() => undefined);
+  for (const { name, text } of files) {
+    const outcome = await writeNewFile(folder, name, text);
+    if (outcome === "taken") return { problem: `${name} is there already with another patch, and is not written over` };
+    if (outcome !== "written") return outcome;
+  }
+  return undefined;
+}
+
+export interface PastableCommand {
+  readonly command: AdvisedCommand;
+  /** The line to run in the folder. A command that sends no JSON patch keeps its own. */
+  readonly line: string;
+  /** The line that undoes it until the next apply, if there is one. */
+  readonly undoLine: string | undefined;
+}
+
+/** Writes the patches of these commands and their undos below `folder`. Returns the lines for all commands, in their order. */
+export async function writeCommandFiles(
+  commands: readonly AdvisedCommand[],
+  folder: string,
+): Promise<{ readonly commands: readonly PastableCommand[] } | WriteProblem> {
+  const planned = commands.map((command) => ({
+    command,
+    file: command.patch && toPatchFile(command.patch),
+    undoFile: command.patch && toUndoFile(command.patch),
+  }));
+  const files = planned.flatMap(({ file, undoFile }) => [undoFile ?? [], file ?? []].flat());
+  return (
+    (await writePatchFiles(files, folder)) ?? {
+      commands: planned.map(({ command, file, undoFile }) => ({
+        command,
+        line: file === undefined ? command.line : composePatchFileLine(file),
+        undoLine: undoFile && composePatchFileLine(undoFile),
+      })),
+    }
+  );
+}
