@@ -62,7 +62,7 @@ export interface FindingStatement {
   readonly lostObjects?: readonly ObjectName[] | undefined;
   /** What forcing this conflict would destroy. While it is set, no finding of the same apply advises force. */
   readonly forceDamage?: string | undefined;
-  /** Set if the advice is to force the apply: what remains of it if force would do damage. */
+  /** Set if the advice is to force the apply: what remains of it if force would do damage, which may be nothing. */
   readonly adviceWithoutForce?: string | undefined;
   /** Set if the advice depends on `command`: what takes its place if that is withheld as harmful. */
   readonly adviceWithoutCommand?: string | undefined;
@@ -71,6 +71,8 @@ export interface FindingStatement {
    * it is kept separately because a patch removes a field in another way.
    */
   readonly removalResult?: string | undefined;
+  /** Set if the advice is printed from the finding's resolutions, so that a later stage may print it again from what it knows of them. */
+  readonly isFromResolutions?: true | undefined;
   /** The name of the overlay or Helm release whose apply the finding is about. */
   readonly unitName?: string;
   /** The tool's own word for the apply. */
@@ -111,7 +113,7 @@ export interface PatchCommand {
   readonly undoBody?: string | undefined;
 }
 
-export type Advice = Pick<FindingStatement, "advice" | "adviceWithoutForce" | "removalResult" | "command">;
+export type Advice = Pick<FindingStatement, "advice" | "adviceWithoutForce" | "removalResult" | "command" | "isFromResolutions">;
 
 /** The sentence that gives a command where there is no copy action. */
 export function describeAdvisedCommand({ line, purpose, lacksContext }: AdvisedCommand): string {
@@ -168,7 +170,7 @@ function composeMessagePrefix(verdict: FindingVerdict, unitName: string | undefi
 export function rewordFinding<F extends Finding>(finding: F, overrides: Partial<FindingStatement>): F {
   return {
     ...finding,
-    ...("advice" in overrides && { command: undefined, adviceWithoutForce: undefined }),
+    ...("advice" in overrides && { command: undefined, adviceWithoutForce: undefined, isFromResolutions: undefined }),
     ...overrides,
     message: composeFindingMessage({ ...finding, ...overrides }),
   };

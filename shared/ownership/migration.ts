@@ -100,6 +100,10 @@ function chooseServerSideApplier({ applier }: Snapshot, { managedFields }: LiveO
       ? { decided: true, manager: kubectlManager, with: "server-side", force: false, inferred: true, evidence }
       : undefined;
   }
+  return toServerSideApplier(applier);
+}
+
+export function toServerSideApplier(applier: DecidedApplier): DecidedApplier {
   if (applier.with === "server-side") return applier;
   const manager = serverSideByClientManager.get(applier.manager) ?? applier.manager;
   return { ...applier, manager, with: "server-side", force: forcesConflicts(manager, "server-side") };

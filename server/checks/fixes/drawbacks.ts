@@ -1,14 +1,13 @@
 /** Finds why a user might regret a fix that ends its finding. A fix with a drawback says so in its title and is listed after the others. */
+
 import { equalValues } from "../../../shared/fieldpath/compare.ts";
 import { findNotationDifferences } from "../../../shared/ownership/compareValues.ts";
 import { hasOwnChange, mergeWithLiveValue } from "../../../shared/ownership/mergeBase.ts";
 import { getFinalApplyOutcome } from "../../../shared/ownership/outcome.ts";
-import { findContestedField } from "../../../shared/ownership/predict.ts";
 import { getUpToDateLiveObject, type Snapshot } from "../../../shared/ownership/snapshot.ts";
 import { valueAtPath } from "../../../shared/typed/atPath.ts";
+import type { Outcome } from "../resolutions/simulation.ts";
 import type { FindingToFix, Fix, FixDrawback, OfferedFix } from "./fix.ts";
-import { keepsWritingField } from "./leaveField.ts";
-import { findStandingWriter, isContestedAtSecondApply } from "./nextApply.ts";
 import { toForcedSnapshot } from "./simulate.ts";
 import { addRemarkToTitle } from "./titles.ts";
 
@@ -43,35 +42,41 @@ export function mayComeFirst({ snapshot }: FindingToFix, { drawback }: OfferedFi
 }
 
 /** Whether the fix leaves the field to a manager that keeps writing it. That holds at every later apply, whatever the user typed there. */
-export function leavesFieldToWriter({ snapshot, path }: FindingToFix, { fieldRemovals }: OfferedFix): boolean {
-  const conflict = fieldRemovals && findContestedField(snapshot, path)?.conflict;
-  return conflict !== undefined && keepsWritingField(snapshot, conflict);
+export function leavesFieldToWriter({ resolution }: OfferedFix): boolean {
+  return resolution?.proposal.intent === "leave" && ["rewrites", "controller"].includes(resolution.dispute.habit);
 }
 
-/** `after` is the snapshot after the fix. */
-export function findDrawback(target: FindingToFix, offer: OfferedFix, after: Snapshot): FixDrawback | undefined {
-  const { snapshot, path } = target;
-  if (leavesFieldToWriter(target, offer)) return undefined;
-  const writer = findStandingWriter(snapshot, path);
-  const [live, sent, fixed] = [getUpToDateLiveObject(snapshot.live), snapshot.object.value, after.object.value].map((object) =>
-    valueAtPath(object, path, snapshot.kind.type),
-  );
-  const isContested = writer !== undefined && fixed !== undefined && isContestedAtSecondApply(snapshot, after, path, writer);
-  if (isContested && offer.copies === undefined && equalValues(fixed, live ?? null)) return "pinsValue";
-  if (codesOfDifferingValues.includes(target.code) && live !== undefined && sent !== undefined) {
-    const change = { path, live, sent };
-    const keepsEdit =
-      fixed !== undefined &&
-      (equalValues(fixed, sent) ||
-        findNotationDifferences(snapshot, path, fixed, sent) !== undefined ||
-        equalValues(fixed, mergeWithLiveValue(snapshot, change) ?? sent));
-    if (!keepsEdit && hasOwnChange(snapshot, change)) return "discardsEdit";
-  }
+/** `after` is the snapshot after the fix, and `outcome` the simulation of its resolution, if it has one. */
+export function findDrawback(
+  target: FindingToFix,
+  offer: OfferedFix,
+  after: Snapshot,
+  outcome: Outcome | undefined,
+): FixDrawback | undefined {
+  const intent = offer.resolution?.proposal.intent;
+  if (leavesFieldToWriter(offer) || intent === "take-over") return undefined;
+  const isContested = outcome?.nextApply === "contested";
+  if (isContested && intent === "take-theirs") return "pinsValue";
+  if (discardsOwnChange(target, offer, after)) return "discardsEdit";
   return offer.drawback ?? (isContested ? "reverted" : undefined);
 }
 
-/** Findings that the file's value and the live value differ. Other fixes correct the value, which is what the user asks of them. */
-const codesOfDifferingValues = [
-  ...["apply-conflict", "self-conflict", "takes-over", "replaces-list"],
-  ...["immutable-field", "edited-by-hand", "image-rollback"],
-];
+function discardsOwnChange({ snapshot, code, path }: FindingToFix, { resolution }: OfferedFix, after: Snapshot): boolean {
+  if (resolution === undefined ? !codesOfDifferingValues.includes(code) : ["keep-mine", "merge"].includes(resolution.proposal.intent))
+    return false;
+  const { type } = snapshot.kind;
+  const live = valueAtPath(getUpToDateLiveObject(snapshot.live), path, type);
+  const sent = valueAtPath(snapshot.object.value, path, type);
+  if (live === undefined || sent === undefined) return false;
+  const fixed = valueAtPath(after.object.value, path, type);
+  const change = { path, live, sent };
+  const keepsEdit =
+    fixed !== undefined &&
+    (equalValues(fixed, sent) ||
+      findNotationDifferences(snapshot, path, fixed, sent) !== undefined ||
+      equalValues(fixed, mergeWithLiveValue(snapshot, change) ?? sent));
+  return !keepsEdit && hasOwnChange(snapshot, change);
+}
+
+/** Findings without a dispute that the file's value and the live value differ. Other fixes correct the value, as the user asks of them. */
+const codesOfDifferingValues = ["immutable-field", "image-rollback"];

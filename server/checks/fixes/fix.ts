@@ -1,9 +1,11 @@
 /** The quick fix interface: given a finding, a provider proposes fixes that resolve it. */
+
 import type { FieldPath } from "../../../shared/fieldpath/pathElement.ts";
 import type { FieldRemoval } from "../../../shared/manifest/dropFields.ts";
 import type { TextEdit } from "../../../shared/manifest/model.ts";
 import type { FieldValueWrite } from "../../../shared/manifest/writeValues.ts";
 import type { Snapshot } from "../../../shared/ownership/snapshot.ts";
+import type { Dispute, Proposal } from "../resolutions/model.ts";
 
 /** The input of a provider: a finding, identified by its data rather than its position, and the current snapshot. */
 export interface FindingToFix {
@@ -85,10 +87,8 @@ interface ModelledCommand {
 interface FixMechanics {
   /** Preferred on explicit request, but never applied automatically on save. */
   readonly isSkippedOnSave?: boolean;
-  /** The file's value still differs from the live one, so the fix is simulated with a forced apply. Its title says so. */
-  readonly needsForce?: boolean;
-  /** The fix is for a manager that no longer writes, so it cannot undo the fix. */
-  readonly retiresWriter?: true;
+  /** Set if the fix is printed from a resolution, whose simulation then judges it. */
+  readonly resolution?: FixResolution | undefined;
   /** The fix only declares how or whether the object is applied, so new findings after it do not count as caused by it. */
   readonly isDeclarationOnly?: true;
   /** The fields to remove. The fix is not offered if the text cannot be edited that way. */
@@ -98,6 +98,27 @@ interface FixMechanics {
   /** All findings that the fix resolves, if there are more than the requested one. */
   readonly resolves?: OfferedFix["resolves"];
 }
+
+/** The ids of the fixes that are printed from resolutions, by what they do. */
+export const resolutionFixIds = {
+  takeOver: "hand-over",
+  keepHandEdit: "keep-hand-edit",
+  addLiveFields: "keep-field",
+  removeLiveFields: "remove-live",
+  merge: "merge-items",
+  useLiveValue: "use-live-value",
+  removeField: "drop-field",
+  keepMine: "keep-mine",
+  force: "force",
+} as const;
+
+export interface FixResolution {
+  readonly dispute: Dispute;
+  readonly proposal: Proposal;
+  readonly isRecommended: boolean;
+}
+
+export type IdentifiedProposal = FixProposal & Pick<Fix, "id">;
 
 /** A proposal with defaults filled in for its optional properties. */
 export interface OfferedFix extends Fix, FixMechanics {

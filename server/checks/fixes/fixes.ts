@@ -5,36 +5,31 @@
 
 import { computeRemovalEdits } from "../../../shared/manifest/dropFields.ts";
 import { buildValueWriteEdits } from "../../../shared/manifest/writeValues.ts";
-import { findContestedField } from "../../../shared/ownership/predict.ts";
+import { simulateResolution } from "../resolutions/simulation.ts";
+import { withApplyOptions } from "../resolutions/steps.ts";
 import { findNextRunHarm } from "../rules/commands/harm.ts";
 import { declareFieldManager, declarePartialOrComplete } from "./applyAs.ts";
 import { removeServerSetFields } from "./cleanExport.ts";
 import { annotateAsCreateOnly } from "./createOnly.ts";
 import { addDrawbackToTitle, compareByDrawback, findDrawback, leavesFieldToWriter, mayComeFirst } from "./drawbacks.ts";
-import { dropField } from "./dropField.ts";
 import type { FindingToFix, FixProvider, OfferedFix } from "./fix.ts";
-import { forceConflicts } from "./force.ts";
+import { forceFirstApply } from "./force.ts";
 import { addLiveFieldsToFile } from "./keepField.ts";
-import { keepHandEdit } from "./keepHandEdit.ts";
 import { restoreMergeKey } from "./keepItemKey.ts";
 import { mergeManagedFieldsEntry } from "./mergeEntry.ts";
-import { mergeItems } from "./mergeItems.ts";
 import { removeDuplicate } from "./removeDuplicate.ts";
 import { removeField } from "./removeField.ts";
-import { removeFromLiveObject } from "./removeLive.ts";
 import { renameField } from "./renameField.ts";
+import { proposeResolutionFixes } from "./resolutionFixes.ts";
 import { addOrRemoveQuotes } from "./retypeValue.ts";
-import { breaksObjectCreation, causesNewError, resolvesFinding, simulateEdits, toForcedSnapshot } from "./simulate.ts";
+import { breaksObjectCreation, causesNewError, resolvesFinding, simulateEdits } from "./simulate.ts";
 import { useLiveOrder } from "./useLiveOrder.ts";
 import { useLiveValue } from "./useLiveValue.ts";
 import { writeAsStored } from "./writeAsStored.ts";
 
-/** All fixes in menu order: first those that adopt the live state, then those that leave a field to another manager, then force. */
+/** The fixes that are no resolutions of a dispute, in menu order. */
 export const fixes: readonly FixProvider[] = [
   mergeManagedFieldsEntry,
-  keepHandEdit,
-  removeFromLiveObject,
-  mergeItems,
   useLiveValue,
   useLiveOrder,
   restoreMergeKey,
@@ -46,10 +41,9 @@ export const fixes: readonly FixProvider[] = [
   removeField,
   removeServerSetFields,
   annotateAsCreateOnly,
-  dropField,
   declareFieldManager,
   declarePartialOrComplete,
-  forceConflicts,
+  forceFirstApply,
 ];
 
 /**
@@ -69,7 +63,7 @@ export function listHoverLinkFixes(target: FindingToFix): readonly OfferedFix[] 
 function selectWorkingFixes(target: FindingToFix, offers: readonly OfferedFix[]): readonly OfferedFix[] {
   const judgedOffers = offers
     .flatMap((offer) => judgeFix(target, offer) ?? [])
-    .sort((a, b) => compareByDrawback(a.offer, b.offer) || rankFix(target, a) - rankFix(target, b));
+    .sort((a, b) => compareByDrawback(a.offer, b.offer) || rankFix(a) - rankFix(b));
   if (!judgedOffers.some(({ offer, endsFinding }) => endsFinding && mayComeFirst(target, offer))) return [];
   return judgedOffers.map(({ offer }, index) => (index > 0 && offer.preferred ? { ...offer, preferred: false } : offer));
 }
@@ -79,26 +73,29 @@ interface JudgedFix {
   readonly endsFinding: boolean;
 }
 
-function rankFix(target: FindingToFix, { offer, endsFinding }: JudgedFix): number {
-  if (!endsFinding) return 3;
+function rankFix({ offer, endsFinding }: JudgedFix): number {
+  if (!endsFinding) return 4;
   if (offer.preferred) return 0;
-  return leavesFieldToWriter(target, offer) ? 1 : 2;
+  if (offer.resolution?.isRecommended) return 1;
+  return leavesFieldToWriter(offer) ? 2 : 3;
 }
 
 /** Simulates a fix, and adds its drawback. Undefined if it does harm in this cluster or in an empty one. */
 function judgeFix(target: FindingToFix, offer: OfferedFix): JudgedFix | undefined {
   const { snapshot, simulate = (before, edits) => simulateEdits([before], edits)?.[0] } = target;
+  const { resolution } = offer;
   if (offer.isDeclarationOnly) return { offer, endsFinding: true };
   const fixed = offer.afterCommand === undefined ? simulate(snapshot, offer.edits) : offer.afterCommand();
-  const after = fixed !== undefined && offer.needsForce ? toForcedSnapshot(fixed) : fixed;
+  const after = fixed !== undefined && offer.copies === undefined ? withApplyOptions(fixed, resolution?.proposal.options ?? []) : fixed;
   if (after === undefined || causesNewError(snapshot, after)) return undefined;
   if (offer.copies !== undefined && findNextRunHarm(snapshot, after) !== undefined) return undefined;
+  const outcome = resolution && simulateResolution(resolution.dispute, resolution.proposal, after);
+  if (outcome !== undefined && "failure" in outcome) return undefined;
   // An unknown field is needed on no cluster, and hides what else the file lacks.
   const removesKnownField = offer.fieldRemovals !== undefined && target.code !== "unknown-field";
-  const editsContestedField = offer.edits.length > 0 && findContestedField(snapshot, target.path) !== undefined;
-  if ((removesKnownField || editsContestedField) && breaksObjectCreation(snapshot, after)) return undefined;
+  if (outcome === undefined && removesKnownField && breaksObjectCreation(snapshot, after)) return undefined;
   const endsFinding = resolvesFinding(snapshot, after, target);
-  const drawback = offer.retiresWriter ? undefined : findDrawback(target, offer, after);
+  const drawback = findDrawback(target, offer, after, outcome);
   if (drawback === undefined) return { offer, endsFinding };
   const title = addDrawbackToTitle(offer, drawback);
   const shortTitle = addDrawbackToTitle({ title: offer.shortTitle ?? offer.title }, drawback);
@@ -110,13 +107,13 @@ function judgeFix(target: FindingToFix, offer: OfferedFix): JudgedFix | undefine
 
 /** The fixes of a finding before they are simulated. */
 export function proposeFixes(target: FindingToFix): readonly OfferedFix[] {
-  return fixes.flatMap((fix) => listOffers(fix, target));
-}
-
-function listOffers(fix: FixProvider, target: FindingToFix): readonly OfferedFix[] {
   const { snapshot, code, path, wantsPreferredOnly } = target;
-  if (!fix.findingCodes.includes(code)) return [];
-  return [fix.propose(target)].flat().flatMap((proposal): readonly OfferedFix[] => {
+  const resolutionFixes = proposeResolutionFixes(target);
+  const otherFixes = fixes
+    .filter(({ findingCodes }) => findingCodes.includes(code))
+    .flatMap((fix) => [fix.propose(target)].flat().map((proposal) => ({ ...proposal, id: fix.id })))
+    .filter(({ id }) => !resolutionFixes.some((resolutionFix) => resolutionFix.id === id));
+  return [...otherFixes, ...resolutionFixes].flatMap((proposal): readonly OfferedFix[] => {
     const { fieldRemovals, writes, preferred = false } = proposal;
     if (wantsPreferredOnly && !preferred) return [];
     const writeEdits = writes && (buildValueWriteEdits(snapshot.object, writes, snapshot.kind.type) ?? []);
@@ -127,7 +124,6 @@ function listOffers(fix: FixProvider, target: FindingToFix): readonly OfferedFix
       {
         resolves: [{ snapshot, code, path }],
         ...proposal,
-        id: fix.id,
         preferred,
         // Lazy, because batched removals never read the individual edits.
         get edits() {

@@ -7,69 +7,66 @@ import { findDroppedFields, isPartialManifest } from "../../../shared/ownership/
 import { getForceConflictsOption } from "../../../shared/ownership/managers.ts";
 import { attributeCollectionChanges, hasOwnChange } from "../../../shared/ownership/mergeBase.ts";
 import { getFinalApplyOutcome } from "../../../shared/ownership/outcome.ts";
-import { isApplyEntryOf } from "../../../shared/ownership/owners.ts";
-import { assumeNoManagedFields, type FieldConflict, findContestedField, predict } from "../../../shared/ownership/predict.ts";
+import { assumeNoManagedFields, type FieldConflict, predict } from "../../../shared/ownership/predict.ts";
 import { classifyManager } from "../../../shared/ownership/roles.ts";
 import type { Applier, LiveObject, Snapshot } from "../../../shared/ownership/snapshot.ts";
 import { shortenDifferingValues } from "../../../shared/ownership/text/differingText.ts";
 import { composeApplyCommand, findCommonKubectlTarget } from "../../../shared/ownership/text/kubectlCommands.ts";
 import { describeForceDamage } from "../rules/advice/force.ts";
-import type { FixProposal, FixProvider, SavedFile } from "./fix.ts";
+import type { FindingToFix, FixProposal, FixProvider, SavedFile } from "./fix.ts";
 import { toForcedSnapshot } from "./simulate.ts";
-import { addRemarkToTitle, fitFieldIntoTitle, fitTextIntoTitle } from "./titles.ts";
+import { addRemarkToTitle, fitFieldIntoTitle } from "./titles.ts";
+
+/** Forces the first apply of an object that has no managedFields. The finding is about the whole object, so its first conflict stands for it. */
+export const forceFirstApply: FixProvider = {
+  id: "force",
+  findingCodes: ["first-apply"],
+  propose(target) {
+    if (target.wantsPreferredOnly || target.wantsHoverLinksOnly) return [];
+    const [conflict] = predict(assumeNoManagedFields(target.snapshot)).conflicts;
+    return conflict === undefined ? [] : proposeForce(target, conflict);
+  },
+};
 
 /**
  * Forces the conflict with the deployer's own mechanism and manager name; under a different name the next normal apply would fail. The
  * kubectl command repeats the apply with force and takes every conflicting field in the file, so it is offered only if the saved file
- * contains everything this manager applies to its objects. Never offered against an autoscaler, which would revert the field, nor
- * while any conflict of the apply is an injected value. For a saved
- * live object the context is unknown, so only the flag is offered. If a different manager name applied the whole object before, the remedy
- * is that name rather than force.
+ * contains everything this manager applies to its objects. Never offered against an autoscaler, which would revert the field, nor while any
+ * conflict of the apply is an injected value. For a saved live object the context is unknown, so only the flag is offered.
  */
-export const forceConflicts: FixProvider = {
-  id: "force",
-  findingCodes: ["apply-conflict", "self-conflict", "first-apply"],
-  propose({ snapshot, code, path, file, listConflictingSnapshots, wantsPreferredOnly, wantsHoverLinksOnly }) {
-    const { applier, object } = snapshot;
-    if (wantsPreferredOnly || wantsHoverLinksOnly) return [];
-    // A first-apply finding refers to the whole object, so use its first conflict.
-    const conflict =
-      code === "first-apply" ? predict(assumeNoManagedFields(snapshot)).conflicts[0] : findContestedField(snapshot, path)?.conflict;
-    const forceMethod = applier.decided ? getForceConflictsOption(applier.manager) : undefined;
-    if (conflict === undefined || forceMethod === undefined || includesAutoscaler(snapshot, conflict.managers)) return [];
-    const affectedSnapshots = [snapshot, ...((["kubectl", "helm"].includes(forceMethod.tool) && listConflictingSnapshots?.()) || [])];
-    const isForceSafe = affectedSnapshots.every(canBeForcedSafely);
-    const afterCommand = (): Snapshot => toForcedSnapshot(snapshot);
-    const dropsItems = affectedSnapshots.some((affected) => predict(affected).conflicts.some((one) => wouldForceDropItems(affected, one)));
-    const commonProperties = { afterCommand, ...(dropsItems && { drawback: "dropsItems" as const }) };
-    const resetsReplicas = affectedSnapshots.some(hasAutoscaledConflict);
-    if (forceMethod.tool !== "kubectl") {
-      const isFromKubectl = conflict.managers.every(({ manager }) => manager.startsWith("kubectl"));
-      const skipOffers =
-        forceMethod.tool === "helm" && object.kind === "CustomResourceDefinition" && isFromKubectl ? [proposeSkippingCrds(snapshot)] : [];
-      if (!isForceSafe) return skipOffers;
-      const title = forceTitlesByTool[forceMethod.tool];
-      return [
-        ...skipOffers,
-        { ...commonProperties, title: resetsReplicas ? addRemarkToTitle([title], "resets replicas") : title, copies: forceMethod.text },
-      ];
-    }
-    const savedFile = isForceSafe ? file?.() : undefined;
-    // Without a command, a change of the user's would have only fixes that undo it. The flag goes into the user's own apply.
-    const needsFlag = isForceSafe && !resetsReplicas && hasOwnChange(snapshot, conflict);
-    const [noun, copies] = (savedFile && composeForcedApply(savedFile)) ?? (needsFlag ? forceFlag : []);
-    if (copies === undefined) return proposePreviousManagerName(snapshot, conflict);
-    const conflictCount = listConflicts(savedFile ?? { objects: [...new Set(affectedSnapshots)] }).length;
-    const title =
-      conflictCount > 1
-        ? `Copy ${noun} to force-apply ${conflictCount} fields`
-        : fitFieldIntoTitle(conflict.path, (name) => `Copy ${noun} to force-apply ${name}`, describeReplacedValue(snapshot, conflict));
+export function proposeForce({ snapshot, file, listConflictingSnapshots }: FindingToFix, conflict: FieldConflict): readonly FixProposal[] {
+  const { applier, object } = snapshot;
+  const forceMethod = applier.decided ? getForceConflictsOption(applier.manager) : undefined;
+  if (forceMethod === undefined || includesAutoscaler(snapshot, conflict.managers)) return [];
+  const affectedSnapshots = [snapshot, ...((["kubectl", "helm"].includes(forceMethod.tool) && listConflictingSnapshots?.()) || [])];
+  const isForceSafe = affectedSnapshots.every(canBeForcedSafely);
+  const afterCommand = (): Snapshot => toForcedSnapshot(snapshot);
+  const dropsItems = affectedSnapshots.some((affected) => predict(affected).conflicts.some((one) => wouldForceDropItems(affected, one)));
+  const commonProperties = { afterCommand, ...(dropsItems && { drawback: "dropsItems" as const }) };
+  const resetsReplicas = affectedSnapshots.some(hasAutoscaledConflict);
+  if (forceMethod.tool !== "kubectl") {
+    const isFromKubectl = conflict.managers.every(({ manager }) => manager.startsWith("kubectl"));
+    const skipOffers =
+      forceMethod.tool === "helm" && object.kind === "CustomResourceDefinition" && isFromKubectl ? [proposeSkippingCrds(snapshot)] : [];
+    if (!isForceSafe) return skipOffers;
+    const title = forceTitlesByTool[forceMethod.tool];
     return [
-      ...proposePreviousManagerName(snapshot, conflict),
-      { ...commonProperties, title, shortTitle: `Copy ${noun} to force-apply`, copies },
+      ...skipOffers,
+      { ...commonProperties, title: resetsReplicas ? addRemarkToTitle([title], "resets replicas") : title, copies: forceMethod.text },
     ];
-  },
-};
+  }
+  const savedFile = isForceSafe ? file?.() : undefined;
+  // Without a command, a change of the user's would have only fixes that undo it. The flag goes into the user's own apply.
+  const needsFlag = isForceSafe && !resetsReplicas && hasOwnChange(snapshot, conflict);
+  const [noun, copies] = (savedFile && composeForcedApply(savedFile)) ?? (needsFlag ? forceFlag : []);
+  if (copies === undefined) return [];
+  const conflictCount = listConflicts(savedFile ?? { objects: [...new Set(affectedSnapshots)] }).length;
+  const title =
+    conflictCount > 1
+      ? `Copy ${noun} to force-apply ${conflictCount} fields`
+      : fitFieldIntoTitle(conflict.path, (name) => `Copy ${noun} to force-apply ${name}`, describeReplacedValue(snapshot, conflict));
+  return [{ ...commonProperties, title, shortTitle: `Copy ${noun} to force-apply`, copies }];
+}
 
 const forceFlag = ["flag", "--force-conflicts"] as const;
 
@@ -84,19 +81,6 @@ function canBeForcedSafely(snapshot: Snapshot): boolean {
 function describeReplacedValue({ object }: Snapshot, { live, sent }: FieldConflict): readonly string[] {
   const isScalar = live !== undefined && sent !== undefined && !isList(live) && !isMap(live);
   return isScalar && !object.hasMaskedValues && object.kind !== "Secret" ? [`replaces ${shortenDifferingValues(live, sent, 16)[0]}`] : [];
-}
-
-/** Offers kubectl's flag for the manager name that applied the whole object before, which avoids this conflict. */
-function proposePreviousManagerName(snapshot: Snapshot, { path, managers }: FieldConflict): readonly FixProposal[] {
-  const { applier, live } = snapshot;
-  const [owner] = managers;
-  const isRelease = owner?.operation === "Apply" && classifyManager(snapshot, owner).kind === "release";
-  if (!isRelease || managers.length > 1 || !applier.decided || live.state !== "live") return [];
-  if (live.live.managedFields.some((entry) => isApplyEntryOf(applier.manager, entry))) return [];
-  const asFormerManager: Snapshot = { ...snapshot, applier: { ...applier, manager: owner.manager } };
-  if (findContestedField(asFormerManager, path) !== undefined || !sendsCompleteObject(asFormerManager)) return [];
-  const title = fitTextIntoTitle(owner.manager, (name) => `Copy --field-manager=${name}, the name used before`);
-  return [{ title, preferred: true, copies: `--field-manager=${owner.manager}`, afterCommand: () => asFormerManager }];
 }
 
 function listConflicts({ objects }: Pick<SavedFile, "objects">): readonly FieldConflict[] {
@@ -151,6 +135,8 @@ function proposeSkippingCrds(snapshot: Snapshot): FixProposal {
     title: "Copy Helm's flag to skip the chart's crds folder",
     copies: "--skip-crds",
     afterCommand: () => ({ ...snapshot, applier }),
+    // The object is no longer applied, which no resolution of its field describes.
+    resolution: undefined,
   };
 }
 

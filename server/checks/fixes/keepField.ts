@@ -7,14 +7,13 @@ import { findAncestorGroup } from "../../../shared/ownership/text/groupByAncesto
 import { formatCount, formatShortValue } from "../../../shared/ownership/words.ts";
 import { isLeftToOwner } from "../rules/advice/lastApplied.ts";
 import type { FindingToFix, FixProvider } from "./fix.ts";
-import { listLeftoversOfFinding } from "./removeLive.ts";
 import { fitFieldIntoTitle } from "./titles.ts";
 import { useLiveValueName } from "./useLiveValue.ts";
 
 /** Adds missing live fields to the file, so that they are kept and owned. Never offered for Secrets. */
 export const addLiveFieldsToFile: FixProvider = {
   id: "keep-field",
-  findingCodes: ["ignored-field", "removes-field", "keeps-field", "left-behind"],
+  findingCodes: ["ignored-field", "removes-field", "keeps-field"],
   propose(target) {
     const { snapshot, path, wantsPreferredOnly } = target;
     const missingFields = wantsPreferredOnly || snapshot.object.kind === "Secret" ? [] : listMissingFields(target);
@@ -51,9 +50,7 @@ interface FieldMissingFromFile extends Partial<Pick<RemovedField, "others">> {
 }
 
 /** All missing fields that the finding covers. */
-function listMissingFields(target: FindingToFix): readonly FieldMissingFromFile[] {
-  const { snapshot, code, path } = target;
-  if (code === "left-behind") return listLeftoversOfFinding(target);
+function listMissingFields({ snapshot, code, path }: FindingToFix): readonly FieldMissingFromFile[] {
   if (code === "ignored-field")
     return findMissingIgnoredFields(snapshot).filter(
       (missingField) => missingField.atomicAncestor === undefined && equalPaths(missingField.path, path),

@@ -4,10 +4,11 @@ import { equalValues } from "../../../shared/fieldpath/compare.ts";
 import { equalPaths, type FieldPath } from "../../../shared/fieldpath/pathElement.ts";
 import { printPath } from "../../../shared/fieldpath/printPath.ts";
 import { hasChildren } from "../../../shared/fieldpath/value.ts";
-import { areControllers, hasItemsToKeep } from "../../../shared/ownership/controllers.ts";
+import { areControllers, hasItemsToKeep, includesAutoscaler } from "../../../shared/ownership/controllers.ts";
 import { predictObjectAfterApply } from "../../../shared/ownership/fields/droppedFields.ts";
 import { isFilledByClusterIfOmitted } from "../../../shared/ownership/fields/injectedFields.ts";
 import type { AdvisedCommand } from "../../../shared/ownership/finding.ts";
+import { isEditedByUser } from "../../../shared/ownership/mergeBase.ts";
 import { readLastAppliedObject } from "../../../shared/ownership/owners.ts";
 import { type FieldConflict, listOverwrittenFields, predict, withoutFields } from "../../../shared/ownership/predict.ts";
 import { classifyManager } from "../../../shared/ownership/roles.ts";
@@ -15,6 +16,7 @@ import { getUpToDateLiveObject, type Snapshot } from "../../../shared/ownership/
 import { formatShortValue } from "../../../shared/ownership/words.ts";
 import { findDefaultOfLiveField } from "../../../shared/ownership/writes/defaults.ts";
 import { valueAtPath } from "../../../shared/typed/atPath.ts";
+import { isInjectedValue } from "../rules/advice/force.ts";
 import { hasPendingEdit } from "../rules/advice/ignoreRule.ts";
 import { buildLastAppliedRemoval } from "../rules/advice/lastApplied.ts";
 import { isLiveObjectEffect, simulateCommand } from "../rules/commands/simulateCommand.ts";
@@ -38,10 +40,20 @@ export function mayKeepWritingField(snapshot: Snapshot, field: OwnedField): bool
   return keepsWritingField(snapshot, field) || (managers.length > 0 && arePrograms && !hasContent(snapshot, path));
 }
 
-/** Whether a controller's list or map must stay in the file, so that only the deployer's ignore rule leaves it to that controller. */
+/** Whether a list or map holds the user's own items, so that only the deployer's ignore rule leaves it to another manager. */
 export function needsIgnoreRule(snapshot: Snapshot, field: OwnedField): boolean {
-  if (snapshot.policy?.advice?.ignoreField === undefined || !areControllers(snapshot, field.managers)) return false;
-  return !keepsWritingField(snapshot, field) && !hasPendingEdit(snapshot, field.path);
+  if (snapshot.policy?.advice?.ignoreField === undefined || isFilledByClusterIfOmitted(snapshot, field.path, field.managers)) return false;
+  return hasItemsToKeep(snapshot, field.path) && !hasPendingEdit(snapshot, field.path);
+}
+
+/**
+ * Whether leaving a field to its controllers drops an edit that could last. Many operators only fill in or rewrite their own custom
+ * resource, and then accept a forced value. An autoscaler never does.
+ */
+export function dropsLastingEdit(snapshot: Snapshot, conflict: FieldConflict): boolean {
+  const { path, managers, sent } = conflict;
+  if (hasChildren(sent) || !areControllers(snapshot, managers)) return false;
+  return !includesAutoscaler(snapshot, managers) && !isInjectedValue(snapshot, conflict) && isEditedByUser(snapshot, path);
 }
 
 /** The field, and its namesakes that the same managers set in other items: the `caBundle` of each webhook. */

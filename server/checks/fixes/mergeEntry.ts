@@ -1,12 +1,11 @@
-import { equalPaths } from "../../../shared/fieldpath/pathElement.ts";
 import { has } from "../../../shared/fieldpath/set.ts";
-import { findContestedField } from "../../../shared/ownership/predict.ts";
+import type { Snapshot } from "../../../shared/ownership/snapshot.ts";
 import { formatCount, formatList } from "../../../shared/ownership/words.ts";
-import { groupLeftBehindFields, planLeftoverRetirement } from "../rules/removals/leftBehind.ts";
-import { findHalfRemovedItem, planConflictRetirement, planExclusionRetirement } from "../rules/retirement/conflictAdvice.ts";
+import { planLeftoverRetirement } from "../rules/removals/leftBehind.ts";
+import { findHalfRemovedItem, planExclusionRetirement } from "../rules/retirement/conflictAdvice.ts";
 import { isAnonymous, planRetirement, type Retirement } from "../rules/retirement/planRetirement.ts";
 import { adviseRetirement, nameRetiredDeployers } from "../rules/retirement/retirementText.ts";
-import type { FindingToFix, FixProvider } from "./fix.ts";
+import type { FindingToFix, FixProposal, FixProvider } from "./fix.ts";
 import { fitTextIntoTitle } from "./titles.ts";
 
 /**
@@ -15,21 +14,26 @@ import { fitTextIntoTitle } from "./titles.ts";
  */
 export const mergeManagedFieldsEntry: FixProvider = {
   id: "hand-over",
-  findingCodes: ["self-conflict", "left-behind", "apply-conflict", "keeps-field", "invalid-field", "excluded-field"],
+  findingCodes: ["keeps-field", "invalid-field", "excluded-field"],
   propose(target) {
     const { snapshot, wantsPreferredOnly, wantsHoverLinksOnly } = target;
     const retirement = wantsPreferredOnly || wantsHoverLinksOnly ? undefined : findRetirement(target);
-    const command = retirement && adviseRetirement(snapshot, retirement)?.command;
-    const step = retirement?.step;
-    if (retirement === undefined || command === undefined || step?.method !== "merge") return [];
-    const deployerNames = nameRetiredDeployers(snapshot, retirement);
-    const title =
-      deployerNames === undefined
-        ? composeMergeTitle(retirement, step.removed.length)
-        : fitTextIntoTitle(deployerNames, (names) => `Copy command to take over from ${names}…`);
-    return { title, copies: command.line, afterCommand: () => step.after, retiresWriter: true };
+    return (retirement && proposeRetirement(snapshot, retirement)) ?? [];
   },
 };
+
+/** Undefined if the retirement has no command, or if that removes values instead of merging entries. */
+export function proposeRetirement(snapshot: Snapshot, retirement: Retirement): FixProposal | undefined {
+  const command = adviseRetirement(snapshot, retirement)?.command;
+  const { step } = retirement;
+  if (command === undefined || step?.method !== "merge") return undefined;
+  const deployerNames = nameRetiredDeployers(snapshot, retirement);
+  const title =
+    deployerNames === undefined
+      ? composeMergeTitle(retirement, step.removed.length)
+      : fitTextIntoTitle(deployerNames, (names) => `Copy command to take over from ${names}…`);
+  return { title, copies: command.line, afterCommand: () => step.after };
+}
 
 function composeMergeTitle({ entries }: Retirement, removedCount: number): string {
   const title = "Copy command to merge the old entry";
@@ -39,10 +43,6 @@ function composeMergeTitle({ entries }: Retirement, removedCount: number): strin
 
 function findRetirement({ snapshot, code, path }: FindingToFix): Retirement | undefined {
   switch (code) {
-    case "left-behind": {
-      const group = groupLeftBehindFields(snapshot).find(([first]) => equalPaths(first.path, path));
-      return group?.[0].fate === "adopted" ? undefined : group && planLeftoverRetirement(snapshot, group);
-    }
     case "invalid-field": {
       const item = findHalfRemovedItem(snapshot, path);
       return item === undefined || item.role === "hand" ? undefined : planLeftoverRetirement(snapshot, [item]);
@@ -56,9 +56,7 @@ function findRetirement({ snapshot, code, path }: FindingToFix): Retirement | un
         entries.filter((entry) => isAnonymous(snapshot, entry) && has(entry.fields, path)),
       );
     }
-    default: {
-      const conflict = findContestedField(snapshot, path)?.conflict;
-      return conflict && planConflictRetirement(snapshot, conflict);
-    }
+    default:
+      return undefined;
   }
 }

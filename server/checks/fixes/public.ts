@@ -2,15 +2,14 @@
 
 export { exportFixLink, removeServerSetFields } from "./cleanExport.ts";
 export { addDrawbackToTitle, compareByDrawback } from "./drawbacks.ts";
-export { dropField } from "./dropField.ts";
 export type { FindingToFix, Fix, OfferedFix, SavedFile } from "./fix.ts";
+export { resolutionFixIds } from "./fix.ts";
 export { fixAll } from "./fixAll.ts";
 export { listHoverLinkFixes, listSimulatedFixes } from "./fixes.ts";
-export { findFlippingField } from "./flippingField.ts";
-export { keepHandEdit } from "./keepHandEdit.ts";
 export { type LiveField, listKeepableHandEdits, type OmittedField, selectLiveFields } from "./keepLive/liveFields.ts";
 export { buildLiveValueEdits, hasLiveValue, toWrittenPath, withLiveValue } from "./keepLive/writeLiveValue.ts";
 export {
+  dropsLastingEdit,
   findResetPrevention,
   getInitialReplicas,
   keepsLiveValue,
@@ -21,7 +20,6 @@ export {
   type OwnedField,
   withoutManifestFields,
 } from "./leaveField.ts";
-export { mergeItems } from "./mergeItems.ts";
 export { breaksObjectCreation, causesNewError, simulateEdits } from "./simulate.ts";
 export { addRemarkToTitle, droppedEditRemark, fitFieldIntoTitle, fitTextIntoTitle, maxTitleLength } from "./titles.ts";
 export { isExportedFromCluster } from "./unowned/candidates.ts";

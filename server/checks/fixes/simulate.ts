@@ -8,7 +8,7 @@ import { parseDocument } from "../../../shared/manifest/parseDocument.ts";
 import type { Finding } from "../../../shared/ownership/finding.ts";
 import { assumeNoManagedFields } from "../../../shared/ownership/predict.ts";
 import { maskSecret, mentionsSecretKind } from "../../../shared/ownership/secrets.ts";
-import type { LiveObject, Snapshot } from "../../../shared/ownership/snapshot.ts";
+import type { Snapshot } from "../../../shared/ownership/snapshot.ts";
 import { listCreationProblems } from "../../../shared/ownership/validation/creation.ts";
 import { hashWithProcessKey } from "../../io/files/processDigest.ts";
 import { listProblems } from "../rules/check.ts";
@@ -27,12 +27,6 @@ export function simulateEdits(snapshots: readonly Snapshot[], edits: readonly Te
       : object.value;
     return { ...snapshot, document, object: { ...object, value } };
   });
-}
-
-/** The snapshot after a command has changed the live object. */
-export function replaceLiveObject(snapshot: Snapshot, change: Partial<LiveObject>): Snapshot {
-  const { live } = snapshot;
-  return live.state === "live" ? { ...snapshot, live: { ...live, live: { ...live.live, ...change } } } : snapshot;
 }
 
 export const toForcedSnapshot: (snapshot: Snapshot) => Snapshot = memoize((snapshot) => {
@@ -58,6 +52,13 @@ export function resolvesFinding(before: Snapshot, after: Snapshot, finding: Find
 export function causesNewError(before: Snapshot, after: Snapshot): boolean {
   const listErrors = (snapshot: Snapshot): readonly string[] =>
     listProblems(snapshot).flatMap((finding) => (finding.severity === "error" || finding.dataLoss ? [getFindingKey(finding)] : []));
+  return hasNewProblem(listErrors, before, after);
+}
+
+/** Whether the fix causes an error. A resolution may lose data, which its consequences then say. */
+export function causesNewFailure(before: Snapshot, after: Snapshot): boolean {
+  const listErrors = (snapshot: Snapshot): readonly string[] =>
+    listProblems(snapshot).flatMap((finding) => (finding.severity === "error" ? [getFindingKey(finding)] : []));
   return hasNewProblem(listErrors, before, after);
 }
 

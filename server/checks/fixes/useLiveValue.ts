@@ -3,7 +3,6 @@ import { printPath } from "../../../shared/fieldpath/printPath.ts";
 import { isList, isMap, listAt, stringAt, type Value } from "../../../shared/fieldpath/value.ts";
 import { findNotationDifferences } from "../../../shared/ownership/compareValues.ts";
 import { isFilledByClusterIfOmitted } from "../../../shared/ownership/fields/injectedFields.ts";
-import { findContestedField } from "../../../shared/ownership/predict.ts";
 import { getUpToDateLiveObject, type Snapshot } from "../../../shared/ownership/snapshot.ts";
 import { compareCollections } from "../../../shared/ownership/text/changeText.ts";
 import { findImmutableFieldChanges } from "../../../shared/ownership/validation/immutable.ts";
@@ -18,17 +17,17 @@ import { fitFieldIntoTitle, fitValueIntoTitle } from "./titles.ts";
 export const useLiveValueName = "Use the live value";
 
 /**
- * Writes the live value into the manifest, to share ownership of the field or leave an immutable field unchanged. Secret values are masked
+ * Writes the live value into the manifest, to leave an immutable field or a running image unchanged. Secret values are masked
  * and never written. Preferred if the values are equivalent.
  */
 export const useLiveValue: FixProvider = {
   id: "use-live-value",
-  findingCodes: ["apply-conflict", "self-conflict", "replaces-list", "immutable-field", "spelling", "image-rollback"],
+  findingCodes: ["immutable-field", "spelling", "image-rollback"],
   propose({ snapshot, code, path, wantsPreferredOnly }) {
     const change = findLiveAndSentValues(snapshot, code, path);
     if (change?.live === undefined || change.live === null || change.sent === undefined || snapshot.object.kind === "Secret") return [];
     const { live, sent } = change;
-    if (isSpecificToLiveObject(snapshot, code, path, live)) return [];
+    if (isFilledByClusterIfOmitted(snapshot, path, [])) return [];
     if (code === "immutable-field" && leavesMountWithoutClaim(snapshot, path)) return [];
     const notationCauses = findNotationDifferences(snapshot, path, live, sent);
     const isEquivalent = notationCauses !== undefined;
@@ -53,16 +52,6 @@ function leavesMountWithoutClaim({ object, live }: Snapshot, path: FieldPath): b
     .some((mount) => newNames.includes(stringAt(mount, "name") ?? ""));
 }
 
-/** Whether the live value is specific to this instance of the object, such as an injected value or a generated name. */
-export function isSpecificToLiveObject(snapshot: Snapshot, code: string, path: FieldPath, liveValue: Value): boolean {
-  const managers = findContestedField(snapshot, path)?.conflict.managers ?? [];
-  if (isFilledByClusterIfOmitted(snapshot, path, managers)) return true;
-  // Map entries that a controller adds, as to a selector, are instance-specific too. So are a ServiceAccount's secrets.
-  return code === "replaces-list"
-    ? isMap(liveValue)
-    : snapshot.object.kind === "ServiceAccount" && /^\.(imagePullS|s)ecrets$/.test(printPath(path));
-}
-
 /** Builds a title such as "Use the live value …:1.4.1" or "Use the live value of tolerations (adds dedicated)". */
 export function composeLiveValueTitle(path: FieldPath, liveValue: Value, sentValue: Value, isEquivalent = false): string {
   const remark = isEquivalent ? " (equivalent)" : "";
@@ -76,7 +65,6 @@ export function composeLiveValueTitle(path: FieldPath, liveValue: Value, sentVal
 function findLiveAndSentValues(snapshot: Snapshot, code: string, path: FieldPath) {
   const { object, kind, live } = snapshot;
   if (code === "immutable-field") return findImmutableFieldChanges(snapshot).find((candidate) => equalPaths(candidate.path, path));
-  if (code !== "spelling" && code !== "image-rollback") return findContestedField(snapshot, path)?.conflict;
   if (live.state !== "live") return undefined;
   return { live: valueAtPath(live.live.object, path, kind.type), sent: valueAtPath(object.value, path, kind.type) };
 }

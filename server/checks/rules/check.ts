@@ -14,6 +14,8 @@ import type { Snapshot } from "../../../shared/ownership/snapshot.ts";
 import { softenFindingForUnknownInputs } from "../../../shared/ownership/unknownInputs.ts";
 import { getDecisiveSnapshot } from "../../../shared/ownership/writes/decisiveWrite.ts";
 import { failsDriftCheck, hasCorrectedDrift } from "../../../shared/ownership/writes/driftCorrection.ts";
+import { adviseOnDispute } from "../resolutions/advice.ts";
+import { disputeCodes, findDispute } from "../resolutions/dispute.ts";
 import { findCommandHarm } from "./commands/harm.ts";
 import { applyFails } from "./deployment/applyFails.ts";
 import { findDiagnosticRange } from "./locateFinding.ts";
@@ -105,9 +107,10 @@ function runRules(snapshot: Snapshot, rulesToRun: readonly Rule[] = specificRule
       const key = pathText === ".kind" ? `${code} ${ruleFinding.ordinal ?? 0}` : `${position.ordinal} ${pathText}`;
       const existingFinding = findingsByField.get(key);
       if (existingFinding?.severity === "error") return;
+      const advisedFinding = withDisputeAdvice(snapshot, code, ruleFinding);
       const qualifiedFinding = softenFindingForUnknownInputs(
         snapshot,
-        { ...ruleFinding, ...position, ...downgradeIfVersionDependent(snapshot, rule, ruleFinding) },
+        { ...advisedFinding, ...position, ...downgradeIfVersionDependent(snapshot, rule, advisedFinding) },
         rule.severity,
       );
       const finding = qualifiedFinding && draftUnlessSuppressed(config, rule, qualifiedFinding);
@@ -120,6 +123,18 @@ function runRules(snapshot: Snapshot, rulesToRun: readonly Rule[] = specificRule
     });
   }
   return findingsByField;
+}
+
+/** A finding about another manager's field takes its advice from its resolutions, unless its rule has given some. */
+function withDisputeAdvice(snapshot: Snapshot, code: string, finding: RuleFinding): RuleFinding {
+  if (finding.advice !== undefined || !disputeCodes.includes(code)) return finding;
+  return {
+    ...finding,
+    advise() {
+      const dispute = findDispute(snapshot, { code, path: finding.path });
+      return { ...(dispute && adviseOnDispute(dispute)), ...finding.advise?.() };
+    },
+  };
 }
 
 /** While the deployer starts nothing, a finding is about a later apply, and nothing fails now. */
@@ -137,7 +152,7 @@ function downgradeIfVersionDependent(snapshot: Snapshot, rule: Rule, { severity,
   if ((severity ?? rule.severity) !== "error") return {};
   const crdCaveat = findPendingCrdCaveat(snapshot);
   if (crdCaveat !== undefined) {
-    const crdAdvice = { advice: pendingCrdAdvice, adviceWithoutForce: undefined, command: undefined };
+    const crdAdvice = { advice: pendingCrdAdvice, adviceWithoutForce: undefined, command: undefined, isFromResolutions: undefined };
     return {
       severity: "warning",
       verdict: "possiblyFails",

@@ -1,7 +1,6 @@
 /** What other groups may use of this folder: running the rules, the rules that other stages report, and their shared advice. */
 
 export { adviseApplyingChartCrds } from "./advice/charts.ts";
-export { adviseIgnoringDrift, adviseLeavingToController, dropsLastingEdit, warnOfDroppedEdit } from "./advice/controllers.ts";
 export { describeDataLostByDeletion } from "./advice/dataLoss.ts";
 export { adviseForce, adviseOnManualEdit, describeForceDamage, findForceDamage, isInjectedValue } from "./advice/force.ts";
 export { adviseOnIgnoreRule, hasPendingEdit } from "./advice/ignoreRule.ts";
@@ -39,7 +38,7 @@ export { unusedValue } from "./deployment/unusedValue.ts";
 export { duplicateItem } from "./lists/duplicateItem.ts";
 export { missingMergeKey } from "./lists/missingMergeKey.ts";
 export { replacesList } from "./lists/replacesList.ts";
-export { adviseSafeResolution, applyConflict, describeConflict, getForceOptionUnlessAutoscaled } from "./ownership/applyConflict.ts";
+export { applyConflict, describeConflict } from "./ownership/applyConflict.ts";
 export { controlledObject } from "./ownership/controlledObject.ts";
 export { editedByHand } from "./ownership/editedByHand.ts";
 export { takesOver } from "./ownership/takesOver.ts";

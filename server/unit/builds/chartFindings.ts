@@ -1,29 +1,23 @@
 /** Rewords or drops the findings at the line that names a remote or packed chart, since the user has no file with their field. */
 
-import { stringAt } from "../../../shared/fieldpath/value.ts";
+import { isCollection, stringAt } from "../../../shared/fieldpath/value.ts";
 import type { Advice, Finding, FindingStatement } from "../../../shared/ownership/finding.ts";
 import { type FieldConflict, findContestedField, predict } from "../../../shared/ownership/predict.ts";
-import { classifyManager } from "../../../shared/ownership/roles.ts";
 import type { Snapshot } from "../../../shared/ownership/snapshot.ts";
 import { compareCollections, explainEquivalentValues } from "../../../shared/ownership/text/changeText.ts";
 import { shortenDifferingValues } from "../../../shared/ownership/text/differingText.ts";
 import { findUnknownInputAffecting } from "../../../shared/ownership/unknownInputs.ts";
 import { formatOwnerNames, formatShortFieldPath } from "../../../shared/ownership/words.ts";
+import type { AdviceContext } from "../../checks/resolutions/public.ts";
+import { onlyAddsTo } from "../../checks/resolutions/public.ts";
 import {
   adviseApplyingChartCrds,
-  adviseForce,
-  adviseLeavingToController,
   adviseOnIgnoreRule,
-  advisePlatformOptOut,
-  adviseSafeResolution,
   applyConflict,
   describeConflict,
   editedByHand,
-  getForceOptionUnlessAutoscaled,
-  isSecretData,
   nullValue,
   removesField,
-  replacesList,
   takesOver,
   unknownField,
 } from "../../checks/rules/public.ts";
@@ -32,7 +26,7 @@ import type { FieldSource, RenderedObject } from "../../repository/render/public
 import type { UnitBuild } from "./builds.ts";
 
 /** A finding of a rendered object, with the source of its field. */
-interface TracedFinding {
+export interface TracedFinding {
   readonly build: UnitBuild;
   readonly object: RenderedObject;
   readonly source: FieldSource;
@@ -76,21 +70,35 @@ export function rewordChartFinding(traced: TracedFinding): Partial<FindingStatem
   if (!isSetByRemoteOrPackedChart(traced)) return {};
   const conflict = findContestedField(snapshot, finding.path)?.conflict;
   const detail = conflict && describeChartConflict(snapshot, finding, conflict);
+  const advice = finding.isFromResolutions ? undefined : (adviseOnNulledField(traced) ?? adviseOnHardCodedField(traced));
+  return { ...(detail !== undefined && { detail }), ...advice };
+}
+
+/** How a dispute's advice words the edits of a remote or packed chart, whose templates the user cannot edit. */
+export function describeChartEdits(traced: TracedFinding): AdviceContext {
+  const { build, object, snapshot, finding } = traced;
+  if (!isSetByRemoteOrPackedChart(traced)) return {};
+  const patchMethod = describeHowToPatchChart(build, object);
+  const valuesText = "set it in your values";
+  if (!isHardCodedInChart(traced)) return { writing: valuesText };
+  // Charts often extend a list or map from a value that is empty by default, such as `extraArgs`, which tracing cannot see.
+  const { live, sent } = findContestedField(snapshot, finding.path)?.conflict ?? {};
+  if (sent === undefined || (isCollection(sent) && onlyAddsTo(sent, live)))
+    return { writing: `${valuesText} if the chart allows it${patchMethod === undefined ? "" : `, or else ${patchMethod}`}` };
+  if (patchMethod !== undefined) return { writing: `set it ${patchMethod}` };
+  const reason = "the chart sets it, and no chart value is known to change it";
   return {
-    ...(detail !== undefined && { detail }),
-    ...(adviseOnOthersAdditions(traced, conflict) ?? (isHardCodedInChart(traced) && adviseOnHardCodedField(traced, conflict))),
+    failures: new Map([
+      ["take-theirs", reason],
+      ["merge", reason],
+    ]),
   };
 }
 
-/**
- * Advises on what others added to a list or map that the chart replaces. Charts often extend those from a value that is empty by default,
- * such as `extraArgs`, which tracing cannot see.
- */
-function adviseOnOthersAdditions({ build, object, snapshot, finding }: TracedFinding, conflict?: FieldConflict): Advice | undefined {
+/** Advises on a chart's null that deletes what others set. */
+function adviseOnNulledField({ build, object, snapshot, finding }: TracedFinding): Advice | undefined {
   const { code, path, managers, removalResult, verdict } = finding;
-  const losesItems = code === replacesList.code && conflict !== undefined && advisesWritingLiveValue(snapshot, code, conflict);
-  if (removalResult !== undefined || !(losesItems || (code === nullValue.code && verdict === "changes" && managers.length > 0)))
-    return undefined;
+  if (removalResult !== undefined || code !== nullValue.code || verdict !== "changes" || managers.length === 0) return undefined;
   const method = describeHowToPatchChart(build, object);
   const ignoreAdvice = method === undefined ? adviseOnIgnoreRule(snapshot, path) : undefined;
   if (ignoreAdvice !== undefined) return { advice: ignoreAdvice };
@@ -139,38 +147,19 @@ function describeChartConflict(snapshot: Snapshot, { code }: Finding, conflict: 
   return `overwrite ${fieldName}, which ${formatOwnerNames(snapshot, managers)} set (${valuesText})`;
 }
 
-/** Replaces advice to edit the field's line with the way in which the unit's tool changes a chart's output. */
-function adviseOnHardCodedField({ build, object, snapshot, finding }: TracedFinding, conflict?: FieldConflict): Advice {
-  const { code, path, removalResult, command, advice } = finding;
-  const patchMethod = describeHowToPatchChart(build, object);
-  const method = patchMethod ?? "in a local copy of the chart";
-  const ignoreFieldAdvice = patchMethod === undefined ? adviseOnIgnoreRule(snapshot, path) : undefined;
-  if (removalResult !== undefined) return conflict && ignoreFieldAdvice ? { advice: ignoreFieldAdvice } : {};
+/** Replaces advice to correct the field's line with the way in which the unit's tool changes a chart's output. */
+function adviseOnHardCodedField(traced: TracedFinding): Advice | undefined {
+  const { build, object, snapshot, finding } = traced;
+  const { code, removalResult, command, advice } = finding;
+  if (!correctionRuleCodes.has(code) || advice === undefined || command !== undefined || removalResult !== undefined) return undefined;
   // A field that the cluster's CRD lacks is cured by the chart's own `crds/`.
-  const isCuredByCrds = code === unknownField.code && adviseApplyingChartCrds(snapshot) !== undefined;
-  if (correctionRuleCodes.has(code) && advice !== undefined && command === undefined && !isCuredByCrds)
-    return { advice: `The chart sets this: try another version of it, or correct it ${method}` };
-  if (conflict === undefined || !advisesWritingLiveValue(snapshot, code, conflict)) return {};
-  const keepAdvice = ignoreFieldAdvice ?? `To keep the live value, set it ${method}`;
-  const forceOption = code === applyConflict.code ? getForceOptionUnlessAutoscaled(snapshot, conflict) : undefined;
-  return forceOption === undefined ? { advice: keepAdvice } : adviseForce(`${keepAdvice}. To overwrite it, use ${forceOption}`);
+  if (!isHardCodedInChart(traced) || (code === unknownField.code && adviseApplyingChartCrds(snapshot) !== undefined)) return undefined;
+  const method = describeHowToPatchChart(build, object) ?? "in a local copy of the chart";
+  return { advice: `The chart sets this: try another version of it, or correct it ${method}` };
 }
 
 /** Helm's own post-renderers are not advised: they are not modelled, so the finding would stay. */
 export function describeHowToPatchChart({ unit }: UnitBuild, { chartEntry }: RenderedObject): string | undefined {
   if (chartEntry !== undefined) return "with a patch in the kustomization";
   return getToolProfile(unit).charts.patchAdvice;
-}
-
-/** Whether the rule has no better advice for this conflict than to write the live value. */
-function advisesWritingLiveValue(snapshot: Snapshot, code: string, conflict: FieldConflict): boolean {
-  const { live, managers } = conflict;
-  if (live === undefined || isSecretData(snapshot, conflict.path)) return false;
-  if (code === applyConflict.code) return adviseSafeResolution(snapshot, conflict) === undefined;
-  if (code !== takesOver.code && code !== replacesList.code) return false;
-  return (
-    advisePlatformOptOut(snapshot, managers) === undefined &&
-    adviseLeavingToController(snapshot, conflict) === undefined &&
-    !managers.every((owner) => classifyManager(snapshot, owner).kind === "deployer")
-  );
 }

@@ -5,9 +5,14 @@ import { createLineIndex } from "../../../shared/manifest/lineIndex.ts";
 import { findFieldLocations } from "../../../shared/manifest/locate.ts";
 import { clipToFirstLine, type ManifestObject, type Range, shiftRange } from "../../../shared/manifest/model.ts";
 import { parseDocument } from "../../../shared/manifest/parseDocument.ts";
+import type { Finding } from "../../../shared/ownership/finding.ts";
 import { type Advice, rewordFinding } from "../../../shared/ownership/finding.ts";
+import type { Snapshot } from "../../../shared/ownership/snapshot.ts";
+import { capitalize } from "../../../shared/ownership/words.ts";
 import type { SchemaType } from "../../../shared/schema/model.ts";
 import { valueAtPath } from "../../../shared/typed/atPath.ts";
+import type { AdviceContext } from "../../checks/resolutions/public.ts";
+import { adviseOnDispute, findDispute } from "../../checks/resolutions/public.ts";
 import { invalidValues, namespaceMissing } from "../../checks/rules/public.ts";
 import type { SourceLocation } from "../../repository/deployers/public.ts";
 import { type FieldSource, findFieldSource, hasFieldSetInFile, type RenderedObject } from "../../repository/render/public.ts";
@@ -20,7 +25,8 @@ import { findDocumentAt, type OpenFile, type YamlDocument } from "../openFiles/o
 import type { FileFinding, ObjectFinding, PlanFinding, RelatedLocation } from "../types/findings.ts";
 import type { LocatedLens } from "../types/session.ts";
 import type { UnitBuild } from "./builds.ts";
-import { describeHowToPatchChart, isChartNoise, isHardCodedInChart, rewordChartFinding } from "./chartFindings.ts";
+import type { TracedFinding } from "./chartFindings.ts";
+import { describeChartEdits, describeHowToPatchChart, isChartNoise, isHardCodedInChart, rewordChartFinding } from "./chartFindings.ts";
 
 /** Returns the build's findings that originate in this file. */
 export function listFindingsFromFile(analysis: FileAnalyzer, build: UnitBuild, file: OpenFile): readonly ObjectFinding<FileFinding>[] {
@@ -118,7 +124,7 @@ export function mapFindingToSource(
   const outsideNotes = source && outsideText !== undefined ? [`Set in ${formatSourceLine(source, outsideText)}`] : [];
   const notes = [...outsideNotes, ...describeOtherUnitsUsingFile(build, file)];
   const templateSource = isOutside ? undefined : source?.writtenBy;
-  const wording = source && traced && { ...adaptRemovalAdvice(build, finding, object, source), ...rewordChartFinding(traced) };
+  const wording = traced && { ...adaptAdvice(traced), ...rewordChartFinding(traced) };
   const templateVerb = traced && isHardCodedInChart(traced) ? "sets" : "uses";
   return {
     ...rewordFinding(finding, { unitName: build.name, notes, ...wording }),
@@ -226,24 +232,40 @@ function describeOtherUnitsUsingFile(build: UnitBuild, file: string): readonly s
   return otherUnitNames.length === 0 ? [] : [`This file also serves ${otherUnitNames.slice(0, 5).join(", ")}${overflowText}`];
 }
 
-/**
- * Adapts advice to remove a field if its source is a patch, a values file or the line that names a remote source, where deleting the line
- * would not remove just that field.
- */
-function adaptRemovalAdvice(build: UnitBuild, { removalResult }: Advice, object: RenderedObject, source: FieldSource): Advice {
-  if (removalResult === undefined || isInFileDeclaringObject(object, source)) return {};
-  return { advice: `${source.isMerged ? "Write null instead" : describeFieldRemoval(build, object, source)}${removalResult}` };
+/** Words the advice for the source of the finding's field. */
+function adaptAdvice(traced: TracedFinding): Advice {
+  const { snapshot, finding } = traced;
+  const context = describeSourceEdits(traced);
+  if (Object.values(context).every((value) => value === undefined)) return {};
+  const dispute = finding.isFromResolutions ? findDispute(snapshot, finding) : undefined;
+  if (dispute !== undefined) return adviseOnDispute(dispute, context);
+  const { removalResult } = finding;
+  return removalResult === undefined || context.removal === undefined ? {} : { advice: capitalize(context.removal) + removalResult };
+}
+
+/** In a patch, a values file or the line that names a remote source, deleting the line would not remove just that field. */
+function describeSourceEdits(traced: TracedFinding): AdviceContext {
+  const { build, object, source } = traced;
+  if (isInFileDeclaringObject(object, source)) return describeChartEdits(traced);
+  return { ...describeChartEdits(traced), removal: source.isMerged ? "write null instead" : describeFieldRemoval(build, object, source) };
+}
+
+/** The wording that the source of a rendered field asks for. `objectIndex` is the object's position in the build. */
+export function findAdviceContext(build: UnitBuild, objectIndex: number, snapshot: Snapshot, finding: Finding): AdviceContext {
+  const object = build.rendering.objects[objectIndex];
+  const source = object && findNearestSource(object, finding.causePath ?? finding.path, snapshot.kind.type);
+  return object === undefined || source === undefined ? {} : describeSourceEdits({ build, object, source, snapshot, finding });
 }
 
 function describeFieldRemoval(build: UnitBuild, object: RenderedObject, { file, key, writtenBy }: FieldSource): string {
   // An entry of `replicas` is applied after the patches of its kustomization.
   if (key !== undefined && writtenBy === undefined && build.rendering.files.get(file)?.slice(key.start, key.end) === "count")
-    return "Remove this entry and patch the field out";
+    return "remove this entry and patch the field out";
   if (build.release === undefined && object.chartEntry === undefined)
-    return writtenBy === undefined ? "Remove the field with a patch" : "Remove the field where it is used";
-  if (object.sources.get("")?.isDeclaration !== true) return "Remove the field from the template";
+    return writtenBy === undefined ? "remove the field with a patch" : "remove the field where it is used";
+  if (object.sources.get("")?.isDeclaration !== true) return "remove the field from the template";
   const patchMethod = describeHowToPatchChart(build, object);
-  return patchMethod === undefined ? "If a chart value switches the field off, set it" : `Remove the field ${patchMethod}`;
+  return patchMethod === undefined ? "set a chart value that switches the field off" : `remove the field ${patchMethod}`;
 }
 
 /** Formats a source location, such as "bigger.yaml, line 6". */

@@ -25,8 +25,10 @@ function wordForOtherCluster(failure: UnitFinding): UnitFinding {
 export function withSafeAdvice<F extends Finding>(finding: F, damage: string | undefined): F {
   const { adviceWithoutForce, forceDamage } = finding;
   if (damage === undefined || adviceWithoutForce === undefined) return finding;
-  if (forceDamage !== undefined) return rewordFinding(finding, { advice: `Don't force it: that would ${forceDamage}` });
-  return rewordFinding(finding, { advice: `${adviceWithoutForce}, or resolve the other conflict first: force would also ${damage}` });
+  // The finding's own damage is in its advice already.
+  if (forceDamage !== undefined) return finding;
+  const postponement = adviceWithoutForce === "" ? "Resolve" : `${adviceWithoutForce}. To force it, resolve`;
+  return rewordFinding(finding, { advice: `${postponement} the other conflict first: force would also ${damage}` });
 }
 
 /** Words a predicted finding for what becomes of its object. Undefined if it does not hold then. */

@@ -1,4 +1,5 @@
 /** The quick fix for a field that was added by hand under a chart, where only rendering finds the value that takes it. */
+
 import path from "node:path";
 import { getOrCompute, memoize } from "../../../shared/fieldpath/collections.ts";
 import { printJson } from "../../../shared/fieldpath/json.ts";
@@ -6,7 +7,8 @@ import { printPath } from "../../../shared/fieldpath/printPath.ts";
 import type { Finding } from "../../../shared/ownership/finding.ts";
 import type { Snapshot } from "../../../shared/ownership/snapshot.ts";
 import { formatCount } from "../../../shared/ownership/words.ts";
-import { fitTextIntoTitle, keepHandEdit, listKeepableHandEdits } from "../../checks/fixes/public.ts";
+import { fitTextIntoTitle, listKeepableHandEdits, resolutionFixIds } from "../../checks/fixes/public.ts";
+import { editedByHand } from "../../checks/rules/public.ts";
 import type { Rendering } from "../../repository/render/public.ts";
 import { type KeptValues, keepLiveValues } from "../builds/fixes/keep/keepLiveValues.ts";
 import { findSameObject } from "../builds/fixes/leave/search.ts";
@@ -15,7 +17,7 @@ import { collectUnrenderedTexts, type FixScope, listFileEdits, type MenuEntry, t
 
 /** Whether the finding is about an edit by hand under a chart, and none of its fixes keeps that edit. */
 export function mayNeedChartValue({ build }: FixScope, { code }: Pick<Finding, "code">, fixes: readonly MenuEntry[]): boolean {
-  return build?.release !== undefined && keepHandEdit.findingCodes.includes(code) && !fixes.some(({ id }) => id === keepHandEdit.id);
+  return build?.release !== undefined && code === editedByHand.code && !fixes.some(({ id }) => id === resolutionFixIds.keepHandEdit);
 }
 
 /** Editors ask for quick fixes whenever the cursor moves. */
@@ -41,5 +43,12 @@ export async function listChartValueEntries(
   if (edit === undefined) return [];
   const title =
     furtherEdits.length === 0 ? edit.title : `Set ${formatCount(furtherEdits.length + 1, "value")} in ${path.basename(edit.file)}`;
-  return [{ id: keepHandEdit.id, title: fitTextIntoTitle(title, (text) => text), preferred: false, files: listFileEdits(context, kept) }];
+  return [
+    {
+      id: resolutionFixIds.keepHandEdit,
+      title: fitTextIntoTitle(title, (text) => text),
+      preferred: false,
+      files: listFileEdits(context, kept),
+    },
+  ];
 }

@@ -1,27 +1,16 @@
-/** "Leave it to its owner": the findings that it is offered for, its place in their menu, and the advice that follows from its search. */
+/** "Leave it to its owner": the findings that it is offered for, and its place in their menu. */
 
 import { computeSpanningEdit } from "../../../shared/manifest/applyEdits.ts";
 import { type Range, rangesTouch } from "../../../shared/manifest/model.ts";
-import type { Advice, Finding, FindingStatement } from "../../../shared/ownership/finding.ts";
+import { hasItemsToKeep } from "../../../shared/ownership/controllers.ts";
+import type { Finding } from "../../../shared/ownership/finding.ts";
 import { getForceConflictsOption } from "../../../shared/ownership/managers.ts";
 import { type FieldConflict, findContestedField } from "../../../shared/ownership/predict.ts";
 import type { Snapshot } from "../../../shared/ownership/snapshot.ts";
 import { formatOwnerNames, formatShortFieldPath, formatShortValue } from "../../../shared/ownership/words.ts";
-import {
-  dropField,
-  findFlippingField,
-  fitTextIntoTitle,
-  keepsWritingField,
-  mayKeepWritingField,
-  needsIgnoreRule,
-} from "../../checks/fixes/public.ts";
-import {
-  adviseIgnoringDrift,
-  describeForceDamage,
-  isInjectedValue,
-  isTightenedAfterInstall,
-  warnOfDroppedEdit,
-} from "../../checks/rules/public.ts";
+import { fitTextIntoTitle, needsIgnoreRule, resolutionFixIds } from "../../checks/fixes/public.ts";
+import { findDispute, listProposals, recommendIntent } from "../../checks/resolutions/public.ts";
+import { describeForceDamage, isInjectedValue } from "../../checks/rules/public.ts";
 import type { RenderedUnit } from "../../repository/catalog/public.ts";
 import { listObjectFindings } from "../analysis/fileObjects.ts";
 import type { UnitBuild } from "../builds/builds.ts";
@@ -96,22 +85,19 @@ export function listFindingsWithSnapshots(
   });
 }
 
-export function findLeavableField(snapshot: Snapshot, { code, path }: Pick<Finding, "code" | "path">): LeavableField | undefined {
-  if (!dropField.findingCodes.includes(code)) return undefined;
-  const flippingField = findFlippingField(snapshot, path);
-  const conflict = findContestedField(snapshot, path)?.conflict ?? flippingField;
-  if (conflict === undefined) return undefined;
-  const isCertain =
-    flippingField !== undefined ||
-    keepsWritingField(snapshot, conflict) ||
-    needsIgnoreRule(snapshot, conflict) ||
-    isTightenedAfterInstall(snapshot, conflict);
-  return isCertain || mayKeepWritingField(snapshot, conflict) ? { snapshot, conflict, isCertain } : undefined;
+export function findLeavableField(snapshot: Snapshot, finding: Pick<Finding, "code" | "path">): LeavableField | undefined {
+  const dispute = findDispute(snapshot, finding);
+  if (dispute === undefined || dispute.kind === "extra" || dispute.kind === "lost-item") return undefined;
+  const { habit, field: conflict } = dispute;
+  if (habit !== "rewrites" && habit !== "controller" && habit !== "unknown") return undefined;
+  if (hasItemsToKeep(snapshot, conflict.path) && listProposals(dispute, "leave").length === 0) return undefined;
+  const recommended = recommendIntent(dispute, (intent) => intent === "leave" || listProposals(dispute, intent).length > 0);
+  return { snapshot, conflict, isCertain: habit !== "unknown" && (recommended ?? "leave") === "leave" };
 }
 
 /** Whether a fix that needs no rendering removes the field for this unit alone. A release may need an ignore rule as well. */
 function hasSufficientRemoval(build: UnitBuild | undefined, fixes: readonly MenuEntry[]): boolean {
-  return build?.release === undefined && fixes.some(({ id, isShared }) => id === dropField.id && !isShared);
+  return build?.release === undefined && fixes.some(({ id, isShared }) => id === resolutionFixIds.removeField && !isShared);
 }
 
 export async function searchUnlessRemovable(
@@ -163,7 +149,7 @@ export function mergeIntoMenu<Entry extends MenuEntry>(
 ): readonly Entry[] {
   const { result, isCertain, unit } = searched;
   if ("reason" in result) {
-    const isRemovable = fixes.some(({ id }) => id === dropField.id);
+    const isRemovable = fixes.some(({ id }) => id === resolutionFixIds.removeField);
     return isCertain && !isRemovable ? [...fixes, ...listRefusalEntries(searched, result.reason, fixes).map(convert)] : fixes;
   }
   const { title, isPreferred, command, otherUnitNames } = result;
@@ -171,7 +157,7 @@ export function mergeIntoMenu<Entry extends MenuEntry>(
   const fix = convert({ id: leaveFieldId, title, preferred: isPreferred, files: listFileEdits(context, result), ...action });
   // Removing the line for all overlays stays a choice beside the fix for this one.
   const keepsRemoval = unit.release === undefined && otherUnitNames.length === 0;
-  const otherFixes = fixes.filter(({ id }) => id !== dropField.id || keepsRemoval);
+  const otherFixes = fixes.filter(({ id }) => id !== resolutionFixIds.removeField || keepsRemoval);
   if (isCertain) return [fix, ...otherFixes.map((otherFix) => ({ ...otherFix, preferred: false }))];
   return otherFixes.toSpliced(otherFixes.findLastIndex(({ edits }) => edits.length > 0) + 1, 0, { ...fix, preferred: false });
 }
@@ -203,20 +189,4 @@ function findForceFlags({ analysis }: QueryContext, build: UnitBuild, { snapshot
     ({ forceDamage }) => forceDamage !== undefined && forceDamage !== statedDamage,
   );
   return hasOtherDamage ? undefined : option.text;
-}
-
-export function adviseOnChartField({ snapshot, conflict, result, forceFlags }: SearchedField): Partial<FindingStatement> {
-  const ownerNames = formatOwnerNames(snapshot, conflict.managers);
-  const adviseLeaving = (step: string): Advice =>
-    warnOfDroppedEdit(snapshot, conflict, { advice: `To leave it to ${ownerNames}, ${step}` });
-  if (!("reason" in result))
-    return adviseLeaving(result.drawback === undefined ? result.instruction : `${result.instruction} (${result.drawback})`);
-  if (result.instruction !== undefined) return adviseLeaving(result.instruction);
-  const ignoreDrift = snapshot.policy?.advice?.ignoreDrift;
-  if (ignoreDrift !== undefined) return { advice: adviseIgnoringDrift(ownerNames, ignoreDrift) };
-  const refusal = `No edit leaves it to ${ownerNames}: ${result.reason}`;
-  if (forceFlags === undefined) return { advice: `${refusal}. Have the chart and ${ownerNames} write the same value` };
-  const reset = `resets it to ${formatShortValue(conflict.sent ?? null, 40)} until ${ownerNames} writes it again`;
-  // `findForceFlags` has ruled out any damage but this one, so the advice always stands.
-  return { advice: `${refusal}. An upgrade with ${forceFlags} succeeds, but ${reset}` };
 }

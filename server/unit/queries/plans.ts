@@ -32,7 +32,7 @@ export async function planWithDetails(context: QueryContext, file: OpenFile, opt
   const isSaved = options.fixes === true && (await isUnitSaved(context, file));
   const plans: Plan[] = [];
   for (const { plan, build } of planFileUnits(context, file, options, isSaved)) {
-    const objects = options.fixes && (await addRenderedFixesToObjects({ context, file: build?.file ?? file, build }, plan.objects, false));
+    const objects = options.fixes && (await addRenderedFixesToObjects({ context, file: build?.file ?? file, build }, plan.objects));
     plans.push(objects ? { ...plan, objects } : plan);
   }
   return plans;
@@ -65,7 +65,7 @@ export async function planUnit(
       ? [planFile(planContext, file, options)]
       : planBuildWithDeletions(planContext, build, options)) {
       const scope = { context, file, build };
-      const objects = await addRenderedFixesToObjects(scope, fragment.objects ?? [], options.advisesByRendering === true);
+      const objects = await addRenderedFixesToObjects(scope, fragment.objects ?? []);
       fragments.push({ ...fragment, objects });
       if (options.links) linked.push(linkObjects(planContext, build?.file ?? file, build, objects));
     }

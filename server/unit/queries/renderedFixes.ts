@@ -3,14 +3,16 @@
  * object so that it settles, and finding the chart value for an edit by hand. That happens only for the findings that fixes are asked for,
  * and never for a hover or a diagnostic.
  */
+
 import { getOrCompute, memoize } from "../../../shared/fieldpath/collections.ts";
 import { equalPaths } from "../../../shared/fieldpath/pathElement.ts";
 import { printPath } from "../../../shared/fieldpath/printPath.ts";
 import type { Range } from "../../../shared/manifest/model.ts";
 import { findUnsettledField, type UnsettledField } from "../../../shared/ownership/comparison/settling.ts";
-import { type Finding, rewordFinding } from "../../../shared/ownership/finding.ts";
+import type { Finding } from "../../../shared/ownership/finding.ts";
 import type { Snapshot } from "../../../shared/ownership/snapshot.ts";
-import { dropField } from "../../checks/fixes/public.ts";
+import { resolutionFixIds } from "../../checks/fixes/public.ts";
+import { disputeCodes } from "../../checks/resolutions/public.ts";
 import { hasSameElements } from "../../io/caching/graph.ts";
 import { getObjectId } from "../../repository/deployers/public.ts";
 import type { Rendering } from "../../repository/render/public.ts";
@@ -20,7 +22,6 @@ import type { FileFix, ObjectFinding, PlanFinding, PlanFix } from "../types/find
 import type { PlannedObject } from "../types/plan.ts";
 import { listChartValueEntries, mayNeedChartValue } from "./keepInChart.ts";
 import {
-  adviseOnChartField,
   collectUnrenderedTexts,
   type FixScope,
   findLeavableField,
@@ -46,7 +47,7 @@ export async function addRenderedFixes(scope: FixScope, range: Range, fixes: rea
     const isForFinding = ({ findings }: FileFix): boolean =>
       findings.some(({ document, item, path }) => document === finding.document && item === finding.item && equalPaths(path, finding.path));
     const ownFixes = menu.filter(isForFinding);
-    const { entries = ownFixes } = await completeMenu(snapshot, finding, ownFixes, ({ files, ...entry }): FileFix => {
+    const entries = await completeMenu(snapshot, finding, ownFixes, ({ files, ...entry }): FileFix => {
       const [firstFile, ...furtherFiles] = files.toSorted((a, b) => Number(b.path === file.path) - Number(a.path === file.path));
       const otherFile = firstFile?.path === file.path ? undefined : firstFile;
       return { ...entry, ...(otherFile && { otherFile }), edits: firstFile?.edits ?? [], furtherFiles, findings: [finding], version };
@@ -58,36 +59,21 @@ export async function addRenderedFixes(scope: FixScope, range: Range, fixes: rea
   return file.version === version ? menu : [];
 }
 
-/**
- * Completes the findings of a plan's objects. Those that list their fixes get these too. With `advises`, the advice for a chart names the
- * edit that works, or says that there is none. The scope's file is the one that is applied.
- */
-export async function addRenderedFixesToObjects(
-  scope: FixScope,
-  objects: readonly PlannedObject[],
-  advises: boolean,
-): Promise<readonly PlannedObject[]> {
-  const { context, file, build } = scope;
+/** Completes the findings of a plan's objects that list their fixes. The scope's file is the one that is applied. */
+export async function addRenderedFixesToObjects(scope: FixScope, objects: readonly PlannedObject[]): Promise<readonly PlannedObject[]> {
+  const { context, file } = scope;
   const completeMenu = createMenuCompleter(scope);
-  // A rendering without the sources of fields is only planned to see whether there are findings.
-  const wantsAdvice = advises && build?.release !== undefined && build.rendering.objects.some(({ sources }) => sources.size > 1);
 
   async function completeFinding(finding: ObjectFinding<PlanFinding>): Promise<ObjectFinding<PlanFinding>> {
-    const mayBeLeft = dropField.findingCodes.includes(finding.code);
-    const isWanted =
-      finding.fixes === undefined
-        ? wantsAdvice && mayBeLeft
-        : mayBeLeft || finding.severity === "warning" || mayNeedChartValue(scope, finding, finding.fixes);
-    if (!isWanted) return finding;
+    if (finding.fixes === undefined || !(disputeCodes.includes(finding.code) || finding.severity === "warning")) return finding;
     const object = listObjects(context.analysis, file).find(({ summary }) => getObjectId(summary.key) === getObjectId(finding.object));
     const snapshot = object && context.analysis.getSnapshot(object);
     if (snapshot === undefined) return finding;
-    const { searched, entries } = await completeMenu(snapshot, finding, finding.fixes, ({ files, ...entry }): PlanFix => {
+    const fixes = await completeMenu(snapshot, finding, finding.fixes, ({ files, ...entry }): PlanFix => {
       const [firstFile, ...furtherFiles] = files;
       return { ...entry, file: firstFile?.path ?? finding.file, text: firstFile?.text, edits: firstFile?.edits ?? [], furtherFiles };
     });
-    const advisedFinding = wantsAdvice && searched?.isCertain ? rewordFinding(finding, adviseOnChartField(searched)) : finding;
-    return entries === undefined ? advisedFinding : { ...advisedFinding, fixes: entries };
+    return { ...finding, fixes };
   }
 
   const completedObjects: PlannedObject[] = [];
@@ -99,26 +85,27 @@ export async function addRenderedFixesToObjects(
   return completedObjects;
 }
 
-/** Returns the function that completes one finding's `fixes`, within the limits of one request. Without `fixes`, only advice is wanted. */
+/** Returns the function that completes one finding's `fixes`, within the limits of one request. */
 function createMenuCompleter(scope: FixScope) {
   let [leavingSearches, settlingSearches, keepingSearches] = [0, 0, 0];
   return async <Entry extends MenuEntry>(
     snapshot: Snapshot,
     finding: Pick<Finding, "code" | "path" | "managers">,
-    fixes: readonly Entry[] | undefined,
+    fixes: readonly Entry[],
     convert: (entry: NewEntry) => Entry,
-  ) => {
-    if (fixes !== undefined && mayNeedChartValue(scope, finding, fixes) && keepingSearches++ < maxFieldSearches)
-      return { entries: [...(await listChartValueEntries(scope, snapshot, finding)).map(convert), ...fixes] };
+  ): Promise<readonly Entry[]> => {
+    if (mayNeedChartValue(scope, finding, fixes) && keepingSearches++ < maxFieldSearches)
+      return [...(await listChartValueEntries(scope, snapshot, finding)).map(convert), ...fixes];
     const field = findLeavableField(snapshot, finding);
-    const isSearched = field !== undefined && (fixes !== undefined || field.isCertain) && leavingSearches++ < maxFieldSearches;
-    const searched = isSearched ? await searchUnlessRemovable(scope, field, fixes ?? []) : undefined;
-    if (fixes === undefined) return { searched };
+    const isSearched = field !== undefined && leavingSearches++ < maxFieldSearches;
+    const searched = isSearched ? await searchUnlessRemovable(scope, field, fixes) : undefined;
     const entries = searched === undefined ? fixes : mergeIntoMenu(scope.context, searched, fixes, convert);
-    const isLeftToOwner = entries.some(({ id, refusal }) => (id === leaveFieldId || id === dropField.id) && refusal === undefined);
+    const isLeftToOwner = entries.some(
+      ({ id, refusal }) => (id === leaveFieldId || id === resolutionFixIds.removeField) && refusal === undefined,
+    );
     const unsettledField = isLeftToOwner ? undefined : findUnsettledField(snapshot, finding.path);
-    if (unsettledField === undefined || settlingSearches++ >= maxFieldSearches) return { searched, entries };
-    return { searched, entries: [...entries, ...(await listSettlingEntries(scope, snapshot, unsettledField)).map(convert)] };
+    if (unsettledField === undefined || settlingSearches++ >= maxFieldSearches) return entries;
+    return [...entries, ...(await listSettlingEntries(scope, snapshot, unsettledField)).map(convert)];
   };
 }
 

@@ -5,12 +5,10 @@
 
 import type { FieldPath } from "../../../../shared/fieldpath/pathElement.ts";
 import { printPath } from "../../../../shared/fieldpath/printPath.ts";
-import type { Advice } from "../../../../shared/ownership/finding.ts";
 import { isEditedByUser } from "../../../../shared/ownership/mergeBase.ts";
 import type { FieldConflict } from "../../../../shared/ownership/predict.ts";
 import { classifyManager } from "../../../../shared/ownership/roles.ts";
 import type { Snapshot } from "../../../../shared/ownership/snapshot.ts";
-import { formatOwnerNames } from "../../../../shared/ownership/words.ts";
 import { isFromChart } from "./charts.ts";
 
 export function isWebhookFailurePolicy({ object }: Snapshot, path: FieldPath): boolean {
@@ -22,10 +20,4 @@ export function isTightenedAfterInstall(snapshot: Snapshot, { path, managers, li
   if (!isFromChart(snapshot) || !isWebhookFailurePolicy(snapshot, path) || live !== "Fail" || sent !== "Ignore") return false;
   if (isEditedByUser(snapshot, path)) return false;
   return managers.every((owner) => ["program", "platform", "controller", "injector"].includes(classifyManager(snapshot, owner).kind));
-}
-
-export function adviseInstallOnly(snapshot: Snapshot, conflict: FieldConflict): Advice | undefined {
-  return isTightenedAfterInstall(snapshot, conflict)
-    ? { advice: `To leave it to ${formatOwnerNames(snapshot, conflict.managers)}, have the chart render it on install only` }
-    : undefined;
 }

@@ -1,6 +1,9 @@
 /** Platforms that keep rewriting a field, and how an object opts out. Force alone does not help against them. */
+
 import type { ManagerIdentity } from "../../../../shared/apply/model.ts";
+import { fieldPath } from "../../../../shared/fieldpath/pathElement.ts";
 import { stringAt } from "../../../../shared/fieldpath/value.ts";
+import type { FieldValueWrite } from "../../../../shared/manifest/writeValues.ts";
 import type { Advice } from "../../../../shared/ownership/finding.ts";
 import type { Snapshot } from "../../../../shared/ownership/snapshot.ts";
 import { adviseForce } from "./force.ts";
@@ -50,16 +53,30 @@ const addOnAdviceByManager: ReadonlyMap<string, string> = new Map([
   ],
 ]);
 
-/** Advises how to stop a platform from rewriting the object; undefined if no owner is such a platform, or the manifest already opts out. */
-export function advisePlatformOptOut(snapshot: Snapshot, owners: readonly Pick<ManagerIdentity, "manager">[]): Advice | undefined {
-  const { object, applier } = snapshot;
-  const managerNames = owners.map(({ manager }) => manager);
-  const optOut = platformOptOuts.find(
-    ({ managers, kindPattern }) => kindPattern.test(object.kind) && managers.some((name) => managerNames.includes(name)),
+type Owners = readonly Pick<ManagerIdentity, "manager">[];
+
+/** Undefined if no owner is a platform that has an opt-out for this kind, or if the manifest opts out already. */
+function findOptOut({ object }: Snapshot, owners: Owners): PlatformRewriteOptOut | undefined {
+  return platformOptOuts.find(
+    ({ managers, kindPattern, annotation: [key, value] }) =>
+      kindPattern.test(object.kind) &&
+      owners.some(({ manager }) => managers.includes(manager)) &&
+      stringAt(object.value, "metadata", "annotations", key) !== value,
   );
-  if (optOut === undefined) return managerNames.flatMap((name) => addOnAdviceByManager.get(name) ?? []).map((advice) => ({ advice }))[0];
+}
+
+export function findOptOutAnnotation(snapshot: Snapshot, owners: Owners): FieldValueWrite | undefined {
+  const annotation = findOptOut(snapshot, owners)?.annotation;
+  return annotation && { path: fieldPath("metadata", "annotations", annotation[0]), value: annotation[1] };
+}
+
+/** Advises how to stop a platform from rewriting the object; undefined if no owner is such a platform, or the manifest already opts out. */
+export function advisePlatformOptOut(snapshot: Snapshot, owners: Owners): Advice | undefined {
+  const { applier } = snapshot;
+  const optOut = findOptOut(snapshot, owners);
+  if (optOut === undefined)
+    return owners.flatMap(({ manager }) => addOnAdviceByManager.get(manager) ?? []).map((advice) => ({ advice }))[0];
   const [key, value] = optOut.annotation;
-  if (stringAt(object.value, "metadata", "annotations", key) === value) return undefined;
   // The platform still owns its fields after the opt-out, so one forced apply is needed.
   const forceOption = applier.decided && applier.force === false ? getForceOption(snapshot) : undefined;
   const advice = `To stop ${optOut.platform} from rewriting it, add the annotation ${key}: "${value}"`;

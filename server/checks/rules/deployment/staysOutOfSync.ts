@@ -10,12 +10,10 @@ import {
 import { findSettlingRisk } from "../../../../shared/ownership/comparison/settlingRisk.ts";
 import { describeHelmOrArgoHook } from "../../../../shared/ownership/deployers.ts";
 import { adviseFieldRemoval, type FindingStatement } from "../../../../shared/ownership/finding.ts";
-import { findContestedField } from "../../../../shared/ownership/predict.ts";
 import type { Snapshot } from "../../../../shared/ownership/snapshot.ts";
 import { shortenDifferingValues } from "../../../../shared/ownership/text/differingText.ts";
 import { formatList, formatOwnerNames, formatShortFieldPath, formatShortValue, pluralize } from "../../../../shared/ownership/words.ts";
 import { valueAtPath } from "../../../../shared/typed/atPath.ts";
-import { adviseOnOverwrite } from "../advice/overwrite.ts";
 import { isSecretData } from "../advice/secrets.ts";
 import type { Rule } from "../rule.ts";
 
@@ -106,11 +104,8 @@ function explainDifference(snapshot: Snapshot, field: UnsettledField): Omit<Find
         detail: `the apply leaves ${name} as it is in the cluster${describeValues(snapshot, field)}`,
         advice: isSecretData(snapshot, path) ? "Correct it in the cluster" : "Write the live value, or correct it in the cluster",
       };
-    case "rewritten": {
-      const conflict = findContestedField(snapshot, path)?.conflict;
-      const detail = `${formatOwnerNames(snapshot, managers)} keeps writing ${name}${describeValues(snapshot, field)}`;
-      return { detail, ...(conflict && adviseOnOverwrite(snapshot, conflict)) };
-    }
+    case "rewritten":
+      return { detail: `${formatOwnerNames(snapshot, managers)} keeps writing ${name}${describeValues(snapshot, field)}` };
   }
 }
 

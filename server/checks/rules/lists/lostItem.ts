@@ -3,11 +3,12 @@ import { difference, iteratePaths } from "../../../../shared/fieldpath/set.ts";
 import { hasPlaceholderAtOrBelow } from "../../../../shared/manifest/placeholders.ts";
 import { computeAppliedLeafFields } from "../../../../shared/ownership/owners.ts";
 import type { Snapshot } from "../../../../shared/ownership/snapshot.ts";
+import { getUpToDateLiveObject } from "../../../../shared/ownership/snapshot.ts";
 import { findValidationErrors, getValidationErrorPath } from "../../../../shared/ownership/validation/schemaProblems.ts";
 import { formatShortFieldPath } from "../../../../shared/ownership/words.ts";
-import { getClientSideToolName, getServerSideOptionName } from "../../../../shared/ownership/writes/clientSideApply.ts";
+import { getClientSideToolName } from "../../../../shared/ownership/writes/clientSideApply.ts";
 import { resolveSchemaType } from "../../../../shared/schema/resolve.ts";
-import { findExistingPathPrefix, typeAtPath } from "../../../../shared/typed/atPath.ts";
+import { findExistingPathPrefix, listValueChildren, typeAtPath, valueAtPath } from "../../../../shared/typed/atPath.ts";
 import type { Rule } from "../rule.ts";
 
 /**
@@ -16,7 +17,7 @@ import type { Rule } from "../rule.ts";
  *
  * Only plain `kubectl apply`, Argo CD without server-side apply and Helm 3 do this, and only when they change the list. Creating the object works.
  *
- * What to do: apply it with `--server-side`.
+ * What to do: apply it with `--server-side`. If the old client-side entry conflicts with that, the finding says to force it once.
  */
 export const lostItem: Rule = {
   code: "lost-item",
@@ -48,12 +49,19 @@ export const lostItem: Rule = {
       report({
         path: itemPath,
         verdict: "changes",
-        detail: `lose ${formatShortFieldPath(itemPath)}: ${describeMergeKey(snapshot, itemPath)}`,
-        advice: `Use ${getServerSideOptionName(snapshot)}`,
+        detail: `lose ${formatShortFieldPath(itemPath)}: ${describeLiveDuplicate(snapshot, itemPath)}${describeMergeKey(snapshot, itemPath)}`,
       });
     }
   },
 };
+
+/** A patch that deletes one of two equal items deletes both. */
+function describeLiveDuplicate({ live, kind }: Snapshot, itemPath: FieldPath): string {
+  const listPath = itemPath.slice(0, -1);
+  const items = listValueChildren(valueAtPath(getUpToDateLiveObject(live), listPath, kind.type), typeAtPath(kind.type, listPath));
+  const count = items.filter(({ element }) => equalPaths([...listPath, element], itemPath)).length;
+  return count > 1 ? `the live object lists it ${count === 2 ? "twice" : `${count} times`}, and ` : "";
+}
 
 /** Explains the patch merge key, such as "kubectl apply tells ports apart by number alone". */
 function describeMergeKey({ kind, applier, names }: Snapshot, itemPath: FieldPath): string {

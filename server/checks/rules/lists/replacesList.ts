@@ -6,7 +6,6 @@ import { areAllAutomaticWriters, isManualEdit } from "../../../../shared/ownersh
 import type { Snapshot } from "../../../../shared/ownership/snapshot.ts";
 import { describeItemsOrKeys } from "../../../../shared/ownership/text/changeText.ts";
 import { formatOwnerNames, formatShortFieldPath, pluralize } from "../../../../shared/ownership/words.ts";
-import { adviseOnOverwrite } from "../advice/overwrite.ts";
 import { locateConflict } from "../ownership/applyConflict.ts";
 import type { Rule } from "../rule.ts";
 
@@ -38,9 +37,10 @@ function isChangedInPlace({ live, sent }: FieldConflict): boolean {
   return isList(live) && isList(sent) && live.length === sent.length && !live.some(isCollection);
 }
 
+/** Only a deployer option that looks like the cure needs advice of its own. */
 function adviseOnReplacement(snapshot: Snapshot, conflict: FieldConflict): Advice {
   const createOnlyOption = snapshot.policy?.advice?.createOnlyAnnotation;
-  if (createOnlyOption === undefined) return adviseOnOverwrite(snapshot, conflict);
+  if (createOnlyOption === undefined) return {};
   return {
     advice: `${createOnlyOption.insteadOf} does not help, since ${formatShortFieldPath(conflict.path)} is replaced as a whole: use ${createOnlyOption.label}`,
   };

@@ -1,15 +1,11 @@
 import type { ManagedFieldsEntry } from "../../../../shared/apply/model.ts";
 import { equalValues } from "../../../../shared/fieldpath/compare.ts";
-import { field, isAtOrBelow } from "../../../../shared/fieldpath/pathElement.ts";
-import { hasAtOrBelow, iteratePaths } from "../../../../shared/fieldpath/set.ts";
+import { field } from "../../../../shared/fieldpath/pathElement.ts";
 import { isList, isMap } from "../../../../shared/fieldpath/value.ts";
-import { includesAutoscaler } from "../../../../shared/ownership/controllers.ts";
-import { findExclusiveFieldPairs } from "../../../../shared/ownership/fields/excludedFields.ts";
+import { findAuthorship } from "../../../../shared/ownership/authorship.ts";
 import { isFilledByClusterIfOmitted } from "../../../../shared/ownership/fields/injectedFields.ts";
-import { type Advice, adviseFieldRemoval } from "../../../../shared/ownership/finding.ts";
-import { getTypicalKind } from "../../../../shared/ownership/managers.ts";
-import { attributeCollectionChanges, isEditedByUser } from "../../../../shared/ownership/mergeBase.ts";
-import { computeAppliedLeafFields, isAppliersSecondaryEntry, isApplyEntryOf, isSelfConflict } from "../../../../shared/ownership/owners.ts";
+import { attributeCollectionChanges } from "../../../../shared/ownership/mergeBase.ts";
+import { isSelfConflict } from "../../../../shared/ownership/owners.ts";
 import type { FieldConflict } from "../../../../shared/ownership/predict.ts";
 import { classifyManager, isManualEdit } from "../../../../shared/ownership/roles.ts";
 import type { Snapshot } from "../../../../shared/ownership/snapshot.ts";
@@ -18,26 +14,16 @@ import {
   describeItemsOrKeys,
   explainEquivalentValues,
   formatLiveAndFileValues,
+  listLiveOnlyFields,
 } from "../../../../shared/ownership/text/changeText.ts";
-import { findInvalidFields } from "../../../../shared/ownership/validation/invalidFields.ts";
 import {
-  capitalize,
   formatList,
   formatOwnerNames,
   formatShortFieldPath,
   formatShortValue,
   getServerSideFailureVerdict,
-  pluralize,
 } from "../../../../shared/ownership/words.ts";
-import { adviseLeavingToController } from "../advice/controllers.ts";
-import { adviseForce, adviseOnManualEdit, describeForceDamage, isInjectedValue } from "../advice/force.ts";
-import { adviseInstallOnly } from "../advice/installOnly.ts";
-import { advisePlatformOptOut } from "../advice/platforms.ts";
-import { isSecretData } from "../advice/secrets.ts";
-import { getForceOption } from "../advice/tool.ts";
-import { planConflictRetirement } from "../retirement/conflictAdvice.ts";
-import { isAnonymous, isRetirable } from "../retirement/planRetirement.ts";
-import { adviseRetirement } from "../retirement/retirementText.ts";
+import { describeForceDamage } from "../advice/force.ts";
 import type { Rule, RuleFinding } from "../rule.ts";
 
 /**
@@ -54,14 +40,13 @@ import type { Rule, RuleFinding } from "../rule.ts";
  *
  * Writing the live value does not end the other manager's ownership, so your next change of the field conflicts again.
  *
- * A field that a controller writes is best left to it. If you have just edited that field, the finding and its quick fix say that leaving it
- * drops your edit. That is known from Helm's release, the last-applied annotation or, for a plain manifest, the last commit. An operator
- * that only fills in its own custom resource accepts a forced value.
+ * A field that a controller keeps writing is best left to it. Whether you, they or both changed the field is
+ * [worked out from its base](../resolve.md#who-changed-it). Where that does not decide, the finding states the choices and recommends none.
  *
  * "The autoscaler" is read from managedFields, and its entry outlives it. If you have deleted it, keep the field and force once.
  *
- * What to do: remove the field from the file, write the live value, or apply with force to get the file's value. If both you and
- * the other manager changed a list, merge them with the quick fix and force once. Force is not advised while it would overwrite an injected value.
+ * What to do: run `kubectl ownership resolve`, or take a quick fix. You can keep your value by force, take the live one, merge a list, or
+ * leave the field to the other manager. Force is not advised while it would overwrite an injected value or a Secret's.
  */
 export const applyConflict: Rule = {
   code: "apply-conflict",
@@ -72,10 +57,7 @@ export const applyConflict: Rule = {
         ...locateConflict(conflict),
         verdict: getServerSideFailureVerdict(snapshot),
         detail: describeConflict(snapshot, conflict),
-        advise: () => ({
-          ...(adviseSafeResolution(snapshot, conflict) ?? adviseAcceptOrForce(snapshot, conflict)),
-          forceDamage: describeForceDamage(snapshot, conflict),
-        }),
+        advise: () => ({ forceDamage: describeForceDamage(snapshot, conflict) }),
       });
   },
 };
@@ -109,6 +91,16 @@ export function describeConflict(
       : `${ownerNames} ${conjugateSetForManagers(snapshot, managers)} ${fieldName} (${valuesText})`;
   }
   const { lacks, addedNames, removedNames, changeDescriptions, isProven } = itemDiff;
+  const { changedBy, hasOwnEdit } = findAuthorship(snapshot, conflict);
+  const liveOnlyFields = hasOwnEdit ? undefined : listLiveOnlyFields(conflict);
+  if (liveOnlyFields !== undefined && isList(live)) return `${ownerNames} only added ${formatList(liveOnlyFields)} to your ${fieldName}`;
+  // An item that only the file has is the file's addition only if the user made one.
+  if (addedNames.length > 0 && lacks.length + removedNames.length + changeDescriptions.length === 0 && !hasOwnEdit) {
+    const items = describeItemsOrKeys(itemDiff, addedNames);
+    return changedBy === "them"
+      ? `${ownerNames} removed ${items} from ${fieldName}`
+      : `${ownerNames} set ${fieldName} as a whole, and may have removed ${items}`;
+  }
   const changePhrases = [
     ...(lacks.length > 0 && !isProven ? [`is missing ${describeItemsOrKeys(itemDiff, lacks)}`] : []),
     ...(removedNames.length > 0 ? [`removes ${describeItemsOrKeys(itemDiff, removedNames)}`] : []),
@@ -150,94 +142,4 @@ function locateChangedItems({ path, live, sent }: FieldConflict): NonNullable<Ru
     return [{ path: [...path, field(key)], message: liveValue === undefined ? "not in the cluster" : "another value in the cluster" }];
   });
   return changedKeyLocations.slice(0, 5);
-}
-
-/** The advice for a conflict, if there is a single safe resolution. */
-export function adviseSafeResolution(snapshot: Snapshot, conflict: FieldConflict): Advice | undefined {
-  const { path, managers } = conflict;
-  const { applier } = snapshot;
-  if (!applier.decided) return undefined;
-  if (findInvalidFields(snapshot).some((invalidField) => isAtOrBelow(invalidField.path, path)))
-    return {
-      advice: `${isSecretData(snapshot, path) ? "Leave the field out" : "Use the live value"}: the server rejects the file's value even with force`,
-    };
-  if (findExclusiveFieldPairs(snapshot).some((exclusion) => isAtOrBelow(exclusion.path, path)))
-    return { advice: "Make this change with kubectl edit first: force would leave a field that it excludes" };
-  if (isAtOrBelow(path, [field("status")])) return adviseFieldRemoval(": controllers write it", "status from the file");
-  const optOutAdvice = advisePlatformOptOut(snapshot, managers);
-  if (optOutAdvice !== undefined) return optOutAdvice;
-  const installOnlyAdvice = adviseInstallOnly(snapshot, conflict);
-  if (installOnlyAdvice !== undefined) return installOnlyAdvice;
-  if (managers.some((owner) => isAppliersSecondaryEntry(snapshot, owner))) {
-    const resolution = adviseAcceptOrForce(snapshot, conflict);
-    return { ...resolution, advice: `An older managedFields entry of this file owns it too. ${resolution.advice}` };
-  }
-  if (isInjectedValue(snapshot, conflict)) return adviseFieldRemoval();
-  const equivalenceAdvice = explainEquivalentValues(snapshot, conflict)?.advice;
-  if (equivalenceAdvice !== undefined) return { advice: equivalenceAdvice };
-  const forceOption = getForceOption(snapshot);
-  const retirementAdvice = adviseRetiringOwners(snapshot, conflict);
-  if (retirementAdvice !== undefined) return retirementAdvice;
-  const areOwnersAnonymous = managers.every((owner) => isAnonymous(snapshot, owner));
-  if (areOwnersAnonymous && forceOption !== undefined) return adviseForce(`Force this apply once (${forceOption})`);
-  return adviseLeavingToController(snapshot, conflict);
-}
-
-/** Force takes only the fields that change now, so against a former deployer it leaves the next conflict and all leftovers. */
-function adviseRetiringOwners(snapshot: Snapshot, conflict: FieldConflict): Advice | undefined {
-  const { applier } = snapshot;
-  const { managers } = conflict;
-  const retirement = managers.every((owner) => isRetirable(snapshot, owner)) ? planConflictRetirement(snapshot, conflict) : undefined;
-  const cure = retirement && adviseRetirement(snapshot, retirement);
-  const [owner, otherOwner] = managers;
-  if (!applier.decided || owner === undefined || otherOwner !== undefined || !wasAppliedByOtherDeployer(snapshot, owner))
-    return cure && { ...cure, advice: `${cure.advice}. Force would settle only this apply` };
-  const sameNameAdvice = `This file was applied as ${owner.manager} before, and never as ${applier.manager}: apply it as ${owner.manager}`;
-  return { ...cure, advice: cure === undefined ? sameNameAdvice : `${sameNameAdvice}, unless you mean to move it. ${cure.advice}` };
-}
-
-/** The option that forces the apply; undefined against an autoscaler, which would write the field again. */
-export function getForceOptionUnlessAutoscaled(snapshot: Snapshot, { managers }: FieldConflict): string | undefined {
-  return includesAutoscaler(snapshot, managers) ? undefined : getForceOption(snapshot);
-}
-
-/** Advises using the live value or forcing, since only the user knows which value is right. */
-function adviseAcceptOrForce(snapshot: Snapshot, conflict: FieldConflict): Advice {
-  const { live } = conflict;
-  const forceOption = getForceOptionUnlessAutoscaled(snapshot, conflict);
-  const itemDiff = attributeCollectionChanges(snapshot, conflict);
-  // Copying the live items into the manifest does not resolve the conflict if the user changed it too.
-  if (
-    itemDiff !== undefined &&
-    (itemDiff.addedNames.length + itemDiff.removedNames.length > 0 || isEditedByUser(snapshot, conflict.path))
-  ) {
-    const forcedApply = `apply once with ${forceOption ?? "force"}`;
-    if (itemDiff.lacks.length === 0) return adviseForce(`To keep your change, ${forcedApply}`);
-    const additions =
-      itemDiff.removedNames.length > 0
-        ? `${describeItemsOrKeys(itemDiff, itemDiff.lacks)} if you want to keep ${pluralize(itemDiff.lacks.length, "it", "them")}`
-        : `the missing ${itemDiff.noun}s that you want to keep`;
-    return adviseForce(`Add ${additions}, then ${forcedApply}`);
-  }
-  const acceptance = live === undefined || isSecretData(snapshot, conflict.path) ? "leave the field out" : "use the live value";
-  const advice = capitalize(acceptance);
-  if (forceOption === undefined) return { advice };
-  return adviseForce(
-    isManualEdit(snapshot, conflict.managers)
-      ? adviseOnManualEdit(forceOption, acceptance)
-      : `${advice}, or overwrite it with ${forceOption}`,
-    advice,
-  );
-}
-
-/** Whether a known tool applied this same file, and the applier, whose unknown name may be that tool's new one, never has. */
-function wasAppliedByOtherDeployer(snapshot: Snapshot, owner: ManagedFieldsEntry): boolean {
-  const { applier, live, object, kind } = snapshot;
-  const isDeployer = ["release", "deployer"].includes(getTypicalKind(owner));
-  if (owner.operation !== "Apply" || !isDeployer || live.state !== "live") return false;
-  // That deployer sent its own rendering, and taking its name would not make a chart's objects part of its state.
-  if (snapshot.rendered !== undefined) return false;
-  if (!applier.decided || getTypicalKind({ ...owner, manager: applier.manager }) !== "program") return false;
-  if (live.live.managedFields.some((entry) => isApplyEntryOf(applier.manager, entry))) return false;
-  return [...iteratePaths(computeAppliedLeafFields([object.value], kind))].every((path) => hasAtOrBelow(owner.fields, path));
 }

@@ -1,7 +1,6 @@
 import { groupBy } from "../../../../shared/fieldpath/collections.ts";
 import { equalValues } from "../../../../shared/fieldpath/compare.ts";
 import { isAtOrBelow } from "../../../../shared/fieldpath/pathElement.ts";
-import { isCollection } from "../../../../shared/fieldpath/value.ts";
 import { findDroppedFields } from "../../../../shared/ownership/fields/droppedFields.ts";
 import { findExclusiveFieldPairs } from "../../../../shared/ownership/fields/excludedFields.ts";
 import { findIgnoredField } from "../../../../shared/ownership/fields/ignoredFields.ts";
@@ -11,13 +10,10 @@ import { hasOnlyOwnChanges } from "../../../../shared/ownership/mergeBase.ts";
 import type { Snapshot } from "../../../../shared/ownership/snapshot.ts";
 import { describeValueChange } from "../../../../shared/ownership/text/changeText.ts";
 import { describeFieldGroup, type NonEmptyArray } from "../../../../shared/ownership/text/groupByAncestor.ts";
-import { formatOwnerNames, formatShortFieldPath, formatShortValue, pluralize } from "../../../../shared/ownership/words.ts";
-import { findDefaultOfLiveField } from "../../../../shared/ownership/writes/defaults.ts";
+import { formatOwnerNames, formatShortFieldPath, pluralize } from "../../../../shared/ownership/words.ts";
 import { valueAtPath } from "../../../../shared/typed/atPath.ts";
-import { adviseAddingField, isFromChart } from "../advice/charts.ts";
 import { describeStaying, locateMissingFields, selectUnsuppressed } from "../missingFields.ts";
 import { describeDeletedSecretKeys } from "../removals/lostSecretKeys.ts";
-import { planLiveRemoval } from "../retirement/liveRemoval.ts";
 import { describeRemovalHarm } from "../retirement/protectedFields.ts";
 import type { Rule, RuleFinding } from "../rule.ts";
 
@@ -72,35 +68,13 @@ export function groupAddedFields(snapshot: Snapshot): readonly NonEmptyArray<Lef
 }
 
 function describeAddedFields(snapshot: Snapshot, group: NonEmptyArray<Leftover>): RuleFinding {
-  const [{ path, live, fate }] = group;
+  const [{ live, fate }] = group;
   const managers = [...new Set(group.map(({ owner }) => owner))];
-  const pronoun = pluralize(group.length, "it", "them");
   const subject = `${describeFieldGroup(group, live)}, added in the cluster with ${formatOwnerNames(snapshot, managers)}`;
-  const keepAdvice = `To keep ${pronoun}, ${adviseAddingField(snapshot, pronoun, path)}`;
   const place = { ...locateMissingFields(snapshot, group), managers };
-  if (fate === "migrated")
-    return { ...place, verdict: "possiblyChanges", detail: `delete ${subject}: the tool takes over that entry`, advice: keepAdvice };
+  if (fate === "migrated") return { ...place, verdict: "possiblyChanges", detail: `delete ${subject}: the tool takes over that entry` };
   if (fate === "adopted")
-    return { ...place, verdict: "changes", detail: `delete ${subject}: ${snapshot.policy?.managerAdoption?.because}`, advice: keepAdvice };
+    return { ...place, verdict: "changes", detail: `delete ${subject}: ${snapshot.policy?.managerAdoption?.because}` };
   const statement = describeStaying(snapshot, group, subject, `: ${pluralize(group.length, "it is", "they are")} not in the file`);
-  return {
-    ...place,
-    ...statement,
-    advise() {
-      const undoAdvice = adviseWritingDefault(snapshot, group);
-      const command = undoAdvice === undefined ? planLiveRemoval(snapshot, group)?.command : undefined;
-      return { advice: [undoAdvice ?? [], keepAdvice].flat().join(". "), command };
-    },
-  };
-}
-
-/** A written default undoes the edit now and after each repetition. An apply without force would conflict on it instead. */
-function adviseWritingDefault(snapshot: Snapshot, [{ path }, otherField]: NonEmptyArray<Leftover>): string | undefined {
-  const { applier } = snapshot;
-  const [element, fieldDefault] = [path.at(-1), findDefaultOfLiveField(snapshot, path)];
-  if (otherField !== undefined || element?.kind !== "field" || describeRemovalHarm(snapshot, path) !== undefined) return undefined;
-  if (!applier.decided || (applier.with === "server-side" && applier.force !== true)) return undefined;
-  if (typeof fieldDefault === "string" || isCollection(fieldDefault.value)) return undefined;
-  const place = isFromChart(snapshot) ? "have the chart render" : "write";
-  return `To undo it, ${place} ${element.name}: ${formatShortValue(fieldDefault.value)}${isFromChart(snapshot) ? "" : " into the file"}`;
+  return { ...place, ...statement };
 }

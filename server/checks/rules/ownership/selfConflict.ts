@@ -1,13 +1,10 @@
 import { leaves, size } from "../../../../shared/fieldpath/set.ts";
-import type { Advice } from "../../../../shared/ownership/finding.ts";
 import { getManagerDisplayName } from "../../../../shared/ownership/managers.ts";
 import { isSelfConflict } from "../../../../shared/ownership/owners.ts";
 import type { FieldConflict } from "../../../../shared/ownership/predict.ts";
 import type { Snapshot } from "../../../../shared/ownership/snapshot.ts";
 import { formatCount, formatShortFieldPath, getServerSideFailureVerdict } from "../../../../shared/ownership/words.ts";
 import { describeForceDamage } from "../advice/force.ts";
-import { planConflictRetirement } from "../retirement/conflictAdvice.ts";
-import { adviseRetirement } from "../retirement/retirementText.ts";
 import type { Rule } from "../rule.ts";
 import { locateConflict } from "./applyConflict.ts";
 
@@ -35,19 +32,11 @@ export const selfConflict: Rule = {
         ...locateConflict(conflict),
         verdict: getServerSideFailureVerdict(snapshot),
         detail: `${nameOlderManagedFieldsEntry(snapshot, managers)} still owns ${formatShortFieldPath(path)}${otherFieldsText}`,
-        ...adviseEndingSelfConflict(snapshot, conflict),
+        advise: () => ({ forceDamage: describeForceDamage(snapshot, conflict) }),
       });
     }
   },
 };
-
-function adviseEndingSelfConflict(snapshot: Snapshot, conflict: FieldConflict): Advice {
-  const retirement = planConflictRetirement(snapshot, conflict);
-  const cure = retirement && adviseRetirement(snapshot, retirement);
-  const damage = describeForceDamage(snapshot, conflict);
-  if (cure === undefined && damage !== undefined) return { advice: `Use the live value: taking the field over would ${damage}` };
-  return { ...cure, advice: `${cure?.advice ?? "Merge the old entry into the current one"}. Force would settle only this apply` };
-}
 
 /** Names the entry, such as "an older managedFields entry of Helm" or "an older managedFields entry (old-cd)". */
 function nameOlderManagedFieldsEntry({ names }: Snapshot, managers: FieldConflict["managers"]): string {

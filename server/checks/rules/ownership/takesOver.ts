@@ -6,7 +6,6 @@ import { classifyManager, isManualEdit } from "../../../../shared/ownership/role
 import type { Snapshot } from "../../../../shared/ownership/snapshot.ts";
 import { compareCollections, describeValueChange, explainEquivalentValues } from "../../../../shared/ownership/text/changeText.ts";
 import { formatOwnerNames, formatShortFieldPath } from "../../../../shared/ownership/words.ts";
-import { adviseOnOverwrite } from "../advice/overwrite.ts";
 import { describeOverwrittenSecretKeys } from "../removals/lostSecretKeys.ts";
 import { describeReplacedSecret } from "../removals/replacedSecret.ts";
 import type { Rule } from "../rule.ts";
@@ -47,12 +46,7 @@ export const takesOver: Rule = {
       // Another deployer restores its whole list, whatever the file has kept of it.
       if (hasOnlyOwnChanges(snapshot, conflict) && !managers.some((owner) => classifyManager(snapshot, owner).kind === "deployer"))
         continue;
-      const equivalenceAdvice = explainEquivalentValues(snapshot, conflict)?.advice;
-      report({
-        ...locateConflict(conflict),
-        ...(equivalenceAdvice === undefined ? adviseOnOverwrite(snapshot, conflict) : { advice: equivalenceAdvice }),
-        ...describeFieldOverwrite(snapshot, conflict),
-      });
+      report({ ...locateConflict(conflict), ...describeFieldOverwrite(snapshot, conflict) });
     }
   },
 };

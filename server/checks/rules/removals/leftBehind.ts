@@ -3,17 +3,13 @@ import { isAtOrBelow, pathsOverlap } from "../../../../shared/fieldpath/pathElem
 import { findDroppedFields } from "../../../../shared/ownership/fields/droppedFields.ts";
 import { findExclusiveFieldPairs } from "../../../../shared/ownership/fields/excludedFields.ts";
 import { findDeployerLeftovers, isCurrentEntry, type Leftover } from "../../../../shared/ownership/fields/leftovers.ts";
-import type { Advice } from "../../../../shared/ownership/finding.ts";
 import { getForceConflictsOption, getManagerDisplayName } from "../../../../shared/ownership/managers.ts";
 import { ownsLastAppliedAnnotation } from "../../../../shared/ownership/owners.ts";
 import type { Snapshot } from "../../../../shared/ownership/snapshot.ts";
-import { describeFieldGroup, formatFieldPaths, type NonEmptyArray } from "../../../../shared/ownership/text/groupByAncestor.ts";
-import { capitalize, pluralize } from "../../../../shared/ownership/words.ts";
-import { adviseAddingField } from "../advice/charts.ts";
-import { isSecretData } from "../advice/secrets.ts";
+import { describeFieldGroup, type NonEmptyArray } from "../../../../shared/ownership/text/groupByAncestor.ts";
 import { describeStaying, locateMissingFields, selectUnsuppressed } from "../missingFields.ts";
 import { planRetirement, type Retirement } from "../retirement/planRetirement.ts";
-import { adviseRetirement, nameFormerDeployer } from "../retirement/retirementText.ts";
+import { nameFormerDeployer } from "../retirement/retirementText.ts";
 import type { Rule, RuleFinding } from "../rule.ts";
 
 /**
@@ -69,57 +65,27 @@ function listOwners(group: readonly Leftover[]): readonly Leftover["owner"][] {
   return [...new Set(group.map(({ owner }) => owner))];
 }
 
-function isWithheld({ withheld }: Retirement, { path }: Leftover): boolean {
+export function isWithheld({ withheld }: Retirement, { path }: Leftover): boolean {
   return withheld.some((field) => pathsOverlap(field.path, path));
 }
 
-type Statement = Pick<RuleFinding, "verdict" | "detail"> & Advice;
+type Statement = Pick<RuleFinding, "verdict" | "detail">;
 
 function describeStayingFields(snapshot: Snapshot, group: NonEmptyArray<Leftover>): Statement {
-  const retirement = planLeftoverRetirement(snapshot, group);
-  const cure = group.every((leftover) => isWithheld(retirement, leftover)) ? undefined : adviseRetirement(snapshot, retirement);
-  const withheld = retirement.withheld.filter(({ path }) => group.some((leftover) => pathsOverlap(leftover.path, path)));
-  const harmSentences = [...groupBy(withheld, ({ harm }) => harm)].map(([harm, fields]) => {
-    const instruction = adviseAddingField(snapshot, pluralize(fields.length, "it", "them"), fields[0].path);
-    const remedy = isSecretData(snapshot, fields[0].path) ? `${instruction}, or remove it with kubectl edit` : instruction;
-    return `Removing ${formatFieldPaths(fields)} would ${harm}, so no command does: ${remedy}`;
-  });
-  const [{ path, live }] = group;
-  const pronoun = pluralize(group.length, "it", "them");
-  const keepInstruction = adviseAddingField(snapshot, pronoun, path);
-  const sentences =
-    cure !== undefined
-      ? [...adviseRollback(snapshot, group), cure.advice, ...harmSentences]
-      : harmSentences.length > 0
-        ? harmSentences
-        : [`${capitalize(keepInstruction)}, or remove ${pronoun} with kubectl edit`];
-  return {
-    ...describeStaying(snapshot, group, `${describeFieldGroup(group, live)}, left over from ${nameOrigin(snapshot, group[0])}`),
-    advice: sentences.join(". "),
-    command: cure?.command,
-  };
-}
-
-/** Helm compares a rollback with the failed revision, but only until the next upgrade. */
-function adviseRollback(snapshot: Snapshot, [leftover]: NonEmptyArray<Leftover>): readonly string[] {
-  const { failedRevision } = snapshot;
-  if (failedRevision === undefined || !isInCurrentEntry(snapshot, leftover)) return [];
-  return [`A helm rollback to revision ${failedRevision.deployedNumber} before this upgrade would undo all of the failed one`];
+  return describeStaying(snapshot, group, `${describeFieldGroup(group, group[0].live)}, left over from ${nameOrigin(snapshot, group[0])}`);
 }
 
 function describeDeletedFields(snapshot: Snapshot, group: NonEmptyArray<Leftover>): Statement {
   const { applier, policy } = snapshot;
-  const [{ path, live, fate }] = group;
-  const pronoun = pluralize(group.length, "it", "them");
+  const [{ live, fate }] = group;
   const deletion = `delete ${describeFieldGroup(group, live)}, left over from ${nameOrigin(snapshot, group[0])}`;
-  const advice = `To keep ${pronoun}, ${adviseAddingField(snapshot, pronoun, path)}`;
-  if (fate === "adopted") return { verdict: "changes", detail: `${deletion}: ${policy?.managerAdoption?.because}`, advice };
+  if (fate === "adopted") return { verdict: "changes", detail: `${deletion}: ${policy?.managerAdoption?.because}` };
   if (applier.decided && getForceConflictsOption(applier.manager)?.tool === "pulumi")
-    return { verdict: "possiblyChanges", detail: `${deletion}: Pulumi takes over that entry when it updates the object`, advice };
-  return { verdict: "changes", detail: `${deletion}, if kubectl applies it. Other tools leave it`, advice };
+    return { verdict: "possiblyChanges", detail: `${deletion}: Pulumi takes over that entry when it updates the object` };
+  return { verdict: "changes", detail: `${deletion}, if kubectl applies it. Other tools leave it` };
 }
 
-function isInCurrentEntry({ applier }: Snapshot, { owner }: Leftover): boolean {
+export function isInCurrentEntry({ applier }: Snapshot, { owner }: Leftover): boolean {
   return applier.decided && isCurrentEntry(applier, owner);
 }
 

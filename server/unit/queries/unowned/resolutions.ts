@@ -2,6 +2,7 @@
  * Offers the merge or the live value for the conflicts that no ticked removal solves, and writes the ticked ones.
  * Invariant: a resolution starts ticked only if it keeps all that the file has, and adds only what a program has added.
  */
+
 import { isSubsetOf } from "../../../../shared/fieldpath/compare.ts";
 import { isAtOrBelow } from "../../../../shared/fieldpath/pathElement.ts";
 import { isList, isMap, type Value } from "../../../../shared/fieldpath/value.ts";
@@ -13,14 +14,7 @@ import { getUpToDateLiveObject, type Snapshot } from "../../../../shared/ownersh
 import { formatObjectKey, formatOwnerNames, formatShortFieldPath } from "../../../../shared/ownership/words.ts";
 import type { ResolutionRow } from "../../../../shared/protocol/fixes.ts";
 import { valueAtPath } from "../../../../shared/typed/atPath.ts";
-import {
-  buildLiveValueEdits,
-  type LiveField,
-  listSimulatedFixes,
-  mergeItems,
-  simulateEdits,
-  useLiveValue,
-} from "../../../checks/fixes/public.ts";
+import { buildLiveValueEdits, type LiveField, listSimulatedFixes, resolutionFixIds, simulateEdits } from "../../../checks/fixes/public.ts";
 import { applyConflict, checkSnapshot } from "../../../checks/rules/public.ts";
 import type { FileAnalyzer } from "../../analysis/analysis.ts";
 import type { UnitBuild } from "../../builds/builds.ts";
@@ -63,7 +57,7 @@ export function listResolutions(objects: readonly LocatedObject[], analysis: Fil
     const isByHand = managers.some((manager) => getManagerRole(snapshot, manager) === "hand");
     return offers.flatMap(({ id, title, edits, drawback }): Resolution | readonly never[] => {
       // A pinned value conflicts again at the owner's next write, so the verdict would promise too much.
-      if ((id !== mergeItems.id && id !== useLiveValue.id) || drawback === "pinsValue") return [];
+      if ((id !== resolutionFixIds.merge && id !== resolutionFixIds.useLiveValue) || drawback === "pinsValue") return [];
       const value = valueAtPath(simulateEdits([snapshot], edits)?.[0]?.object.value, path, snapshot.kind.type);
       if (value === undefined) return [];
       const row: ResolutionRow = {

@@ -1,4 +1,5 @@
 /** "Leave it to its owner" for a field of a rendered unit. Quick fixes, the preview and the removal of unowned fields all use this. */
+
 import { getOrCompute, memoize } from "../../../../../shared/fieldpath/collections.ts";
 import { printPath } from "../../../../../shared/fieldpath/printPath.ts";
 import { isFilledByClusterIfOmitted } from "../../../../../shared/ownership/fields/injectedFields.ts";
@@ -11,6 +12,7 @@ import { isRequiredField } from "../../../../../shared/ownership/writes/withoutF
 import {
   breaksObjectCreation,
   droppedEditRemark,
+  dropsLastingEdit,
   findResetPrevention,
   fitTextIntoTitle,
   getInitialReplicas,
@@ -21,7 +23,7 @@ import {
   type OwnedField,
   withoutManifestFields,
 } from "../../../../checks/fixes/public.ts";
-import { dropsLastingEdit, isTightenedAfterInstall, isWebhookFailurePolicy } from "../../../../checks/rules/public.ts";
+import { isTightenedAfterInstall, isWebhookFailurePolicy } from "../../../../checks/rules/public.ts";
 import type { RenderedUnit } from "../../../../repository/catalog/public.ts";
 import type { Rendering } from "../../../../repository/render/public.ts";
 import type { TextsByPath } from "./candidate.ts";

@@ -1,0 +1,224 @@
+/**
+ * Prints a finding's advice from its dispute's proposals: the recommended one alone, or else each choice with what it overwrites.
+ * Invariant: "your change" is said only where there is one, and "writes it again" only with evidence.
+ */
+
+import { hasChildren, isCollection } from "../../../shared/fieldpath/value.ts";
+import type { Advice } from "../../../shared/ownership/finding.ts";
+import { attributeCollectionChanges } from "../../../shared/ownership/mergeBase.ts";
+import { classifyManager } from "../../../shared/ownership/roles.ts";
+import { compareCollections, describeItemsOrKeys, explainEquivalentValues } from "../../../shared/ownership/text/changeText.ts";
+import { capitalize, formatList, formatOwnerNames, formatShortValue } from "../../../shared/ownership/words.ts";
+import { droppedEditRemark } from "../fixes/titles.ts";
+import { isFromChart } from "../rules/advice/charts.ts";
+import { describeForceDamage, isInjectedValue } from "../rules/advice/force.ts";
+import { adviseNarrowingIgnoreRule, adviseOnIgnoreRule } from "../rules/advice/ignoreRule.ts";
+import { isTightenedAfterInstall } from "../rules/advice/installOnly.ts";
+import { lastAppliedRemovalInstruction } from "../rules/advice/lastApplied.ts";
+import { advisePlatformOptOut } from "../rules/advice/platforms.ts";
+import { isSecretData, separateSecretInstruction } from "../rules/advice/secrets.ts";
+import { planRetirement } from "../rules/retirement/planRetirement.ts";
+import { adviseRetirement } from "../rules/retirement/retirementText.ts";
+import { isRuntimePlaceholder } from "./dispute.ts";
+import { adviseOnExtraFields } from "./extraFieldAdvice.ts";
+import type { Dispute, Intent, Proposal } from "./model.ts";
+import { findForceObstacle, listProposals } from "./proposals.ts";
+import { orderIntents, recommendIntent } from "./recommendation.ts";
+import { describeOption, planCommands } from "./steps.ts";
+
+/** What the place of the field, or a trial of the steps, adds to the wording. */
+export interface AdviceContext {
+  /** Replaces "remove the line", where deleting a line does not remove the field. */
+  readonly removal?: string | undefined;
+  /** Replaces "copy it into the file". */
+  readonly writing?: string | undefined;
+  /** The edit that leaves the field to its owner, as rendering has found it. */
+  readonly leaving?: string | undefined;
+  /** The intents that cannot be carried out, each with the reason, phrased to end a sentence. */
+  readonly failures?: ReadonlyMap<Intent, string> | undefined;
+  /** The proposals that have passed their simulation. By default each intent has its first. */
+  readonly proposals?: readonly Proposal[] | undefined;
+}
+
+export function adviseOnDispute(dispute: Dispute, context: AdviceContext = {}): Advice {
+  const findProposal = (intent: Intent): Proposal | undefined =>
+    context.failures?.has(intent)
+      ? undefined
+      : (context.proposals ?? listProposals(dispute, intent)).find((proposal) => proposal.intent === intent);
+  const recommended = recommendIntent(dispute, (intent) => findProposal(intent) !== undefined);
+  const intents = recommended === undefined ? selectStatedIntents(dispute, findProposal) : [recommended];
+  const proposals = intents.flatMap((intent) => findProposal(intent) ?? []);
+  if (dispute.kind === "extra") return { ...adviseOnExtraFields(dispute, proposals), isFromResolutions: true };
+  const speech: Speech = { ...context, dispute, isRecommended: recommended !== undefined };
+  const choices = proposals.map((proposal) => describeProposal(speech, proposal));
+  const obstacles = speech.isRecommended ? [] : describeObstacles(speech, intents);
+  const joinSentences = (selected: readonly Advice[]): string =>
+    [...selected.flatMap(({ advice }) => advice ?? []), ...obstacles].join(". ");
+  const unforcedChoices = choices.filter((_, index) => !needsForce(proposals[index]));
+  return {
+    advice: joinSentences(choices) || describeDoingNothing(dispute),
+    adviceWithoutForce: unforcedChoices.length < choices.length ? joinSentences(unforcedChoices) : undefined,
+    removalResult: speech.isRecommended ? choices[0]?.removalResult : undefined,
+    command: choices.find(({ command }) => command !== undefined)?.command,
+    isFromResolutions: true,
+  };
+}
+
+interface Speech extends AdviceContext {
+  readonly dispute: Dispute;
+  readonly isRecommended: boolean;
+}
+
+function needsForce(proposal: Proposal | undefined): boolean {
+  return proposal?.options?.some(({ kind }) => kind === "force") === true;
+}
+
+/** The choices that are worth a sentence. `resolve` lists the others too. */
+function selectStatedIntents(dispute: Dispute, findProposal: (intent: Intent) => Proposal | undefined): readonly Intent[] {
+  const { kind, habit, field } = dispute;
+  const isAvailable = (intent: Intent): boolean => findProposal(intent) !== undefined;
+  return orderIntents(dispute).filter((intent) => {
+    if (kind === "extra") return isAvailable(intent);
+    // A person or a deployer does not keep a field up to date, and a value that a program keeps writing is out of date soon.
+    if (intent === "leave" && ["hand", "former", "deployer"].includes(habit) && isAvailable("take-theirs")) return false;
+    if (intent === "take-theirs" && ((habit === "rewrites" && !hasChildren(field.sent)) || isAvailable("merge"))) return false;
+    return isAvailable(intent);
+  });
+}
+
+function describeProposal(speech: Speech, proposal: Proposal): Advice {
+  switch (proposal.intent) {
+    case "keep-mine":
+      return { advice: describeKeepingMine(speech, proposal) };
+    case "take-theirs":
+      return { advice: describeTakingTheirs(speech, proposal) };
+    case "merge":
+      return { advice: describeMerge(speech, proposal) };
+    case "leave":
+      return adviseLeaving(speech, proposal);
+    case "take-over":
+      return adviseTakeOver(speech, proposal);
+  }
+}
+
+/** Undefined if the apply keeps the file's value without any step. */
+function describeKeepingMine({ dispute }: Speech, { options = [] }: Proposal): string | undefined {
+  const { snapshot, kind, field, authorship, habit } = dispute;
+  const optionText = options.map((option) => describeOption(snapshot, option, options).text).join(", once with ");
+  if (kind === "lost-item") return `Use ${optionText}`;
+  const optOut = advisePlatformOptOut(snapshot, field.managers);
+  if (optOut !== undefined || kind === "overwrite") return optOut?.advice;
+  const [option] = options;
+  if (option?.kind === "field-manager" && snapshot.applier.decided)
+    return `This file was applied as ${option.manager} before, and never as ${snapshot.applier.manager}: apply it as ${option.manager}, unless you mean to move it`;
+  const damage = describeForceDamage(snapshot, field);
+  if (damage !== undefined) return `Don't force it: that would ${damage}`;
+  if (authorship.changedBy === "me" && habit !== "rewrites") return `To keep your change, apply once with ${optionText}`;
+  if (habit === "rewrites") return `An apply with ${optionText} overwrites it only until ${nameOwners(dispute)} writes it again`;
+  const purpose = authorship.hasOwnEdit ? "To keep your change" : habit === "hand" ? "To undo that edit" : "To overwrite it";
+  return `${purpose}, apply once with ${optionText}${describeOverwrittenItems(dispute)}`;
+}
+
+/** The finding's detail has both values of a scalar. For a list, it does not tell what force does. */
+function describeOverwrittenItems({ snapshot, field, authorship }: Dispute): string {
+  const changes = attributeCollectionChanges(snapshot, field);
+  if (changes === undefined) return "";
+  const effects: string[] = [];
+  if (changes.lacks.length > 0) effects.push(`removes ${describeItemsOrKeys(changes, changes.lacks)}`);
+  if (changes.addedNames.length > 0 && !authorship.hasOwnEdit)
+    effects.push(`puts ${authorship.changedBy === "them" ? "back" : "in"} ${describeItemsOrKeys(changes, changes.addedNames)}`);
+  return effects.length === 0 ? "" : `, which ${formatList(effects)}`;
+}
+
+function describeTakingTheirs({ dispute, writing, removal, isRecommended }: Speech, { leaving }: Proposal): string {
+  const { snapshot, kind, field, authorship, habit } = dispute;
+  const equivalence = explainEquivalentValues(snapshot, field)?.advice;
+  if (equivalence !== undefined) return equivalence;
+  const remark = authorship.hasOwnEdit && !isRecommended ? droppedEditRemark : "";
+  if (leaving !== undefined) return `To leave the field unset, ${removal ?? "remove the line"}${remark}`;
+  if (habit === "hand" && kind === "conflict" && !authorship.hasOwnEdit) return `To keep it, ${writing ?? "use the live value"}`;
+  return `To keep the live value, ${writing ?? (isFromChart(snapshot) ? "write it into your values or the template" : "copy it into the file")}${remark}`;
+}
+
+function describeMerge({ dispute, writing }: Speech, { options = [] }: Proposal): string {
+  const { snapshot, field, authorship } = dispute;
+  const changes = compareCollections(authorship.merged, field.sent);
+  const additions = changes?.lacks.length && changes.addedNames.length + changes.changeDescriptions.length === 0 ? changes : undefined;
+  const edit = additions === undefined ? "merge the live changes into the file" : `add ${describeItemsOrKeys(additions, additions.lacks)}`;
+  const forceStep = options.map((option) => `, then apply once with ${describeOption(snapshot, option, options).text}`).join("");
+  const purpose = authorship.changedBy === "both-apart" ? "To keep both changes" : "To merge both";
+  return `${purpose}, ${writing === undefined ? edit : `${writing} with the live changes`}${forceStep}`;
+}
+
+function adviseLeaving({ dispute, isRecommended, removal, leaving }: Speech, proposal: Proposal): Advice {
+  const { snapshot, kind, field, authorship } = dispute;
+  const { path, live, sent } = field;
+  const purpose = `leave it to ${nameOwners(dispute)}`;
+  const remark = authorship.hasOwnEdit && !isRecommended ? droppedEditRemark : "";
+  if (leaving !== undefined) return { advice: `To ${purpose}, ${leaving}${remark}` };
+  if (proposal.leaving === "ignore-rule") {
+    return { advice: adviseNarrowingIgnoreRule(snapshot, path) ?? adviseOnIgnoreRule(snapshot, path) };
+  }
+  if (isTightenedAfterInstall(snapshot, field)) return { advice: `To ${purpose}, have the chart render it on install only` };
+  const instruction = removal ?? (hasChildren(sent) ? "remove it from the file" : "remove the line");
+  const [command] = (proposal.liveChange && planCommands(snapshot, [proposal.liveChange])) ?? [];
+  // Drift is corrected from the last release, which an edit of the chart alone does not replace.
+  const ignoreDrift = snapshot.policy?.advice?.ignoreDrift;
+  const conditions = [
+    proposal.liveChange === undefined ? "" : `, but first ${lastAppliedRemovalInstruction}`,
+    proposal.resetsOnce && !isInjectedValue(snapshot, field) ? ", after one reset to the default" : "",
+    ignoreDrift === undefined ? "" : `, and ${ignoreDrift}`,
+  ].join("");
+  if (!isRecommended) return { advice: `To ${purpose}, ${instruction}${conditions}${remark}`, command };
+  const showsValue = kind === "conflict" && !isCollection(live) && live !== undefined && !isRuntimePlaceholder(snapshot, field);
+  const goal = showsValue ? ` to keep ${formatShortValue(live, 40)}` : ` to ${purpose}`;
+  const isSelfEvident = proposal.liveChange !== undefined || (kind === "conflict" && isInjectedValue(snapshot, field));
+  const removalResult = `${isSelfEvident ? "" : goal}${conditions}`;
+  return { advice: `${capitalize(instruction)}${removalResult}`, removalResult, command };
+}
+
+function adviseTakeOver({ dispute: { snapshot }, isRecommended }: Speech, { liveChange }: Proposal): Advice {
+  const cure = liveChange?.kind === "retire" ? adviseRetirement(snapshot, planRetirement(snapshot, liveChange.entries)) : undefined;
+  return isRecommended ? { ...cure, advice: `${cure?.advice}. Force would settle only this apply` } : { ...cure };
+}
+
+/** Says why the choice that one would expect is missing, and what helps outside the files. */
+function describeObstacles({ dispute, failures }: Speech, stated: readonly Intent[]): readonly string[] {
+  const { snapshot, kind, field, habit } = dispute;
+  const ownerNames = nameOwners(dispute);
+  const forceObstacle = findForceObstacle(dispute);
+  if (forceObstacle === "invalid") return ["The server rejects the file's value even with force"];
+  if (forceObstacle === "excluded")
+    return ["To keep the file's value, make this change with kubectl edit first: force would leave a field that it excludes"];
+  if (advisePlatformOptOut(snapshot, field.managers) !== undefined || stated.includes("leave")) return [];
+  if (kind === "overwrite" && isSecretData(snapshot, field.path)) return [`To keep it, first ${separateSecretInstruction}`];
+  if (kind === "overwrite" && field.managers.every((owner) => classifyManager(snapshot, owner).kind === "deployer"))
+    return ["To deploy it from one place only, first protect it from pruning in the other"];
+  const narrowingAdvice = adviseNarrowingIgnoreRule(snapshot, field.path);
+  if (narrowingAdvice !== undefined) return [narrowingAdvice];
+  const writingFailure = failures?.get("take-theirs");
+  if (habit !== "rewrites") return writingFailure === undefined ? [] : [`No edit keeps the live value: ${writingFailure}`];
+  const leavingFailure = failures?.get("leave");
+  const ignoreDrift = snapshot.policy?.advice?.ignoreDrift;
+  if (ignoreDrift !== undefined) return [`To leave it to ${ownerNames} between upgrades, ${ignoreDrift}. Each upgrade still overwrites it`];
+  if (leavingFailure !== undefined) {
+    const cure = isRuntimePlaceholder(snapshot, field)
+      ? ". It is only a placeholder, so have it removed from the chart, or force every upgrade"
+      : "";
+    return [`No edit leaves it to ${ownerNames}: ${leavingFailure}${cure}`];
+  }
+  const ignoreRuleAdvice = adviseOnIgnoreRule(snapshot, field.path);
+  if (ignoreRuleAdvice !== undefined) return stated.includes("merge") ? [] : [ignoreRuleAdvice];
+  if (hasChildren(field.sent) && stated.length > Number(stated.includes("keep-mine"))) return [];
+  return [`The file can't leave it to ${ownerNames}: configure ${ownerNames} to write your value, or to leave this field alone`];
+}
+
+function describeDoingNothing({ authorship }: Dispute): string {
+  return authorship.changedBy === "me"
+    ? "The change is yours, so the apply needs nothing more"
+    : "Check that each of these changes is yours";
+}
+
+function nameOwners({ snapshot, field }: Dispute): string {
+  return formatOwnerNames(snapshot, field.managers);
+}

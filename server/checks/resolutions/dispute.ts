@@ -1,0 +1,127 @@
+/** Finds the dispute behind a finding, and what is known of the other managers' habits. */
+
+import { getOrCompute, memoize } from "../../../shared/fieldpath/collections.ts";
+import { equalValues } from "../../../shared/fieldpath/compare.ts";
+import type { FieldPath } from "../../../shared/fieldpath/pathElement.ts";
+import { equalPaths, fieldPath, isAtOrBelow } from "../../../shared/fieldpath/pathElement.ts";
+import { printPath } from "../../../shared/fieldpath/printPath.ts";
+import { has } from "../../../shared/fieldpath/set.ts";
+import type { Value } from "../../../shared/fieldpath/value.ts";
+import { isList, isMap, isTruthy } from "../../../shared/fieldpath/value.ts";
+import type { Authorship } from "../../../shared/ownership/authorship.ts";
+import { findAuthorship } from "../../../shared/ownership/authorship.ts";
+import { findUnsettledField } from "../../../shared/ownership/comparison/settling.ts";
+import { areControllers } from "../../../shared/ownership/controllers.ts";
+import type { Leftover } from "../../../shared/ownership/fields/leftovers.ts";
+import type { Finding } from "../../../shared/ownership/finding.ts";
+import { isEntryOfApplier } from "../../../shared/ownership/owners.ts";
+import type { FieldConflict } from "../../../shared/ownership/predict.ts";
+import { findContestedField } from "../../../shared/ownership/predict.ts";
+import { classifyManager, getManagerRole, isManualEdit } from "../../../shared/ownership/roles.ts";
+import { mergeStringDataIntoData } from "../../../shared/ownership/secrets.ts";
+import type { Snapshot } from "../../../shared/ownership/snapshot.ts";
+import { getUpToDateLiveObject } from "../../../shared/ownership/snapshot.ts";
+import { valueAtPath } from "../../../shared/typed/atPath.ts";
+import { isInjectedValue } from "../rules/advice/force.ts";
+import { isTightenedAfterInstall } from "../rules/advice/installOnly.ts";
+import { staysOutOfSync } from "../rules/deployment/staysOutOfSync.ts";
+import { lostItem } from "../rules/lists/lostItem.ts";
+import { replacesList } from "../rules/lists/replacesList.ts";
+import { applyConflict } from "../rules/ownership/applyConflict.ts";
+import { contestedField } from "../rules/ownership/contestedField.ts";
+import { editedByHand, groupAddedFields } from "../rules/ownership/editedByHand.ts";
+import { imageRollback } from "../rules/ownership/imageRollback.ts";
+import { selfConflict } from "../rules/ownership/selfConflict.ts";
+import { takesOver } from "../rules/ownership/takesOver.ts";
+import { groupLeftBehindFields, leftBehind } from "../rules/removals/leftBehind.ts";
+import { isRetirable } from "../rules/retirement/planRetirement.ts";
+import { findFlippingField } from "./flippingField.ts";
+import type { Dispute, WriterHabit } from "./model.ts";
+
+/** The codes of the findings that are about another manager's field. */
+export const disputeCodes: readonly string[] = [
+  applyConflict,
+  selfConflict,
+  takesOver,
+  replacesList,
+  imageRollback,
+  contestedField,
+  editedByHand,
+  leftBehind,
+  lostItem,
+  staysOutOfSync,
+].map(({ code }) => code);
+
+/** Undefined if the finding is of another kind, or if no other manager is involved in it. Memoized. */
+export function findDispute(snapshot: Snapshot, { code, path }: Pick<Finding, "code" | "path">): Dispute | undefined {
+  if (!disputeCodes.includes(code) || !snapshot.applier.decided) return undefined;
+  return getOrCompute(getDisputeCache(snapshot), `${code} ${printPath(path)}`, () => [buildDispute(snapshot, code, path)])[0];
+}
+
+const getDisputeCache = memoize((_: Snapshot) => new Map<string, readonly (Dispute | undefined)[]>());
+
+function buildDispute(snapshot: Snapshot, code: string, path: FieldPath): Dispute | undefined {
+  const leftovers = listLeftoversOfFinding(snapshot, code, path);
+  const [firstLeftover] = leftovers;
+  const toDispute = (kind: Dispute["kind"], field: FieldConflict): Dispute => {
+    const authorship = findAuthorship(snapshot, field);
+    return { snapshot, code, kind, field, leftovers, authorship, habit: findWriterHabit(snapshot, field, authorship) };
+  };
+  if (firstLeftover !== undefined) {
+    const managers = [...new Set(leftovers.map(({ owner }) => owner))];
+    return toDispute("extra", { path, managers, live: firstLeftover.live, sent: undefined, certainty: { kind: "certain" } });
+  }
+  if (code === lostItem.code) return toDispute("lost-item", readField(snapshot, path));
+  if (code === staysOutOfSync.code && findUnsettledField(snapshot, path)?.cause !== "rewritten") return undefined;
+  const contested = findContestedField(snapshot, path);
+  if (contested !== undefined) return toDispute(contested.taken ? "overwrite" : "conflict", contested.conflict);
+  const field = findFlippingField(snapshot, path) ?? readField(snapshot, path);
+  return field.managers.length === 0 || field.sent === undefined ? undefined : toDispute("overwrite", field);
+}
+
+function listLeftoversOfFinding(snapshot: Snapshot, code: string, path: FieldPath): readonly Leftover[] {
+  if (code !== leftBehind.code && code !== editedByHand.code) return [];
+  const groups = code === leftBehind.code ? groupLeftBehindFields(snapshot) : groupAddedFields(snapshot);
+  return groups.find(([first]) => equalPaths(first.path, path)) ?? [];
+}
+
+/** A field that changes without a conflict of the merge, such as a Secret's key that the file sets through `stringData`. */
+function readField(snapshot: Snapshot, path: FieldPath): FieldConflict {
+  const { object, live, kind } = snapshot;
+  const entries = live.state === "live" ? live.live.managedFields : [];
+  return {
+    path,
+    managers: entries.filter((entry) => has(entry.fields, path) && !isEntryOfApplier(snapshot, entry)),
+    live: valueAtPath(getUpToDateLiveObject(live), path, kind.type),
+    sent: valueAtPath(mergeStringDataIntoData(object.value), path, kind.type),
+    certainty: { kind: "certain" },
+  };
+}
+
+function findWriterHabit(snapshot: Snapshot, field: FieldConflict, authorship: Authorship): WriterHabit {
+  const { path, managers } = field;
+  if (isInjectedValue(snapshot, field) || isAtOrBelow(path, fieldPath("status"))) return "rewrites";
+  if (managers.length === 0) return "unknown";
+  if (managers.every((owner) => isRetirable(snapshot, owner))) return "former";
+  if (findFlippingField(snapshot, path) !== undefined) return "rewrites";
+  if (isManualEdit(snapshot, managers)) return "hand";
+  if (managers.every((owner) => getManagerRole(snapshot, owner) === "deployer")) return "deployer";
+  if (isTightenedAfterInstall(snapshot, field) || (isRuntimePlaceholder(snapshot, field) && !authorship.hasOwnEdit)) return "rewrites";
+  if (!areControllers(snapshot, managers)) return "unknown";
+  return managers.some((owner) => classifyManager(snapshot, owner).revertsChanges === "yes") ? "rewrites" : "controller";
+}
+
+/** Whether the file only reserves a field for a running program: a part of a lock, or an empty text that was filled in. */
+export function isRuntimePlaceholder({ object }: Snapshot, { path, live, sent }: FieldConflict): boolean {
+  if (object.kind === "Lease") return isAtOrBelow(path, fieldPath("spec"));
+  return sent === "" && isTruthy(live);
+}
+
+/** Whether `value` has all that the file's list or map has, in its order, with further items or fields. */
+export function onlyAddsTo(sent: Value | undefined, value: Value | undefined): boolean {
+  if (isMap(sent) && isMap(value)) return [...sent].every(([key, child]) => onlyAddsTo(child, value.get(key)));
+  if (!isList(sent) || !isList(value)) return sent !== undefined && value !== undefined && equalValues(sent, value);
+  let matchedCount = 0;
+  for (const item of value) if (matchedCount < sent.length && onlyAddsTo(sent[matchedCount], item)) matchedCount++;
+  return matchedCount === sent.length;
+}

@@ -1,0 +1,58 @@
+/** Prints the advice about live fields that the file lacks: a former deployer's leftovers, and additions by hand. */
+
+import { groupBy } from "../../../shared/fieldpath/collections.ts";
+import { pathsOverlap } from "../../../shared/fieldpath/pathElement.ts";
+import type { FieldValueWrite } from "../../../shared/manifest/writeValues.ts";
+import type { Advice } from "../../../shared/ownership/finding.ts";
+import type { Snapshot } from "../../../shared/ownership/snapshot.ts";
+import { formatFieldPaths } from "../../../shared/ownership/text/groupByAncestor.ts";
+import { capitalize, formatShortFieldPath, formatShortValue, pluralize } from "../../../shared/ownership/words.ts";
+import { adviseAddingField, isFromChart } from "../rules/advice/charts.ts";
+import { isSecretData } from "../rules/advice/secrets.ts";
+import { isInCurrentEntry, planLeftoverRetirement } from "../rules/removals/leftBehind.ts";
+import type { Retirement } from "../rules/retirement/planRetirement.ts";
+import { adviseRetirement } from "../rules/retirement/retirementText.ts";
+import type { Dispute, Intent, Proposal } from "./model.ts";
+import { planCommands } from "./steps.ts";
+
+/** `proposals` are the recommended one, or else all choices. */
+export function adviseOnExtraFields(dispute: Dispute, proposals: readonly Proposal[]): Advice {
+  const { snapshot, field, leftovers, habit } = dispute;
+  const pronoun = pluralize(leftovers.length, "it", "them");
+  const keepInstruction = adviseAddingField(snapshot, pronoun, field.path);
+  const keepAdvice = `To keep ${pronoun}, ${keepInstruction}`;
+  if (leftovers.some(({ fate }) => fate !== "stays")) return { advice: keepAdvice };
+  const findProposal = (intent: Intent): Proposal | undefined => proposals.find((proposal) => proposal.intent === intent);
+  if (habit === "hand") {
+    const { writes = [], liveChange } = findProposal("keep-mine") ?? {};
+    const [command] = (liveChange && planCommands(snapshot, [liveChange])) ?? [];
+    return { advice: [...writes.map((write) => describeWritingDefault(snapshot, write)), keepAdvice].join(". "), command };
+  }
+  const retirement = planLeftoverRetirement(snapshot, leftovers);
+  const cure = findProposal("take-over") && adviseRetirement(snapshot, retirement);
+  const harmSentences = describeWithheldFields(dispute, retirement);
+  if (cure === undefined)
+    return { advice: harmSentences.join(". ") || `${capitalize(keepInstruction)}, or remove ${pronoun} with kubectl edit` };
+  return { advice: [...adviseRollback(dispute), cure.advice, ...harmSentences].join(". "), command: cure.command };
+}
+
+function describeWritingDefault(snapshot: Snapshot, { path, value }: FieldValueWrite): string {
+  const line = `${formatShortFieldPath(path.slice(-1))}: ${formatShortValue(value)}`;
+  return isFromChart(snapshot) ? `To undo it, have the chart render ${line}` : `To undo it, write ${line} into the file`;
+}
+
+function describeWithheldFields({ snapshot, leftovers }: Dispute, retirement: Retirement): readonly string[] {
+  const withheld = retirement.withheld.filter(({ path }) => leftovers.some((leftover) => pathsOverlap(leftover.path, path)));
+  return [...groupBy(withheld, ({ harm }) => harm)].map(([harm, fields]) => {
+    const instruction = adviseAddingField(snapshot, pluralize(fields.length, "it", "them"), fields[0].path);
+    const remedy = isSecretData(snapshot, fields[0].path) ? `${instruction}, or remove it with kubectl edit` : instruction;
+    return `Removing ${formatFieldPaths(fields)} would ${harm}, so no command does: ${remedy}`;
+  });
+}
+
+/** Helm compares a rollback with the failed revision, but only until the next upgrade. */
+function adviseRollback({ snapshot, leftovers: [leftover] }: Dispute): readonly string[] {
+  const { failedRevision } = snapshot;
+  if (failedRevision === undefined || leftover === undefined || !isInCurrentEntry(snapshot, leftover)) return [];
+  return [`A helm rollback to revision ${failedRevision.deployedNumber} before this upgrade would undo all of the failed one`];
+}

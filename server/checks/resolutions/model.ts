@@ -1,0 +1,70 @@
+/**
+ * A dispute is a field on which the file and another manager disagree. A proposal is one way to end it, as data. It becomes a resolution
+ * once its steps have passed the simulation.
+ */
+
+import type { ManagedFieldsEntry } from "../../../shared/apply/model.ts";
+import type { FieldPath } from "../../../shared/fieldpath/pathElement.ts";
+import type { FieldValueWrite } from "../../../shared/manifest/writeValues.ts";
+import type { Authorship } from "../../../shared/ownership/authorship.ts";
+import type { Leftover } from "../../../shared/ownership/fields/leftovers.ts";
+import type { FieldConflict } from "../../../shared/ownership/predict.ts";
+import type { Snapshot } from "../../../shared/ownership/snapshot.ts";
+
+export const intents = ["keep-mine", "take-theirs", "merge", "leave", "take-over"] as const;
+
+export type Intent = (typeof intents)[number];
+
+/** A finding about another manager's field, with the evidence that orders its resolutions. */
+export interface Dispute {
+  readonly snapshot: Snapshot;
+  readonly code: string;
+  /**
+   * `conflict`: the apply fails. `overwrite`: it silently replaces their value. `extra`: the live object has fields that the file lacks.
+   * `lost-item`: a client-side apply drops an item of the file.
+   */
+  readonly kind: "conflict" | "overwrite" | "extra" | "lost-item";
+  /** The field of the finding, with both values and the other managers. */
+  readonly field: FieldConflict;
+  /** All fields of an `extra` dispute. Empty for the other kinds. */
+  readonly leftovers: readonly Leftover[];
+  readonly authorship: Authorship;
+  readonly habit: WriterHabit;
+}
+
+/**
+ * What is known of the other managers. `rewrites`: there is evidence that they write the field again. `controller`: only their role is
+ * known. `former`: they deployed this manifest before. `deployer`: they may still deploy it.
+ */
+export type WriterHabit = "rewrites" | "controller" | "hand" | "former" | "deployer" | "unknown";
+
+export interface Proposal {
+  readonly intent: Intent;
+  /** The values to write into the manifest. */
+  readonly writes?: readonly FieldValueWrite[];
+  /** How the manifest stops sending the disputed field. */
+  readonly leaving?: "removal" | "ignore-rule";
+  /** Set if the first apply without the field resets it, until the other manager writes again. */
+  readonly resetsOnce?: true;
+  readonly liveChange?: LiveChange;
+  readonly options?: readonly ApplyOption[];
+}
+
+/** What a command changes in the live object before the apply. The changes of one object are combined before their commands are built. */
+export type LiveChange =
+  /** Takes fields out of kubectl's last-applied annotation. */
+  | { readonly kind: "forget"; readonly paths: readonly FieldPath[] }
+  | { readonly kind: "retire"; readonly entries: readonly ManagedFieldsEntry[] }
+  | { readonly kind: "remove"; readonly leftovers: readonly Leftover[] };
+
+/** An option of the next apply. It acts on every object of that apply. */
+export type ApplyOption =
+  | { readonly kind: "force" }
+  | { readonly kind: "server-side" }
+  | { readonly kind: "field-manager"; readonly manager: string };
+
+/** `contested`: after the other manager's next write, the apply conflicts with it or overwrites it again. */
+export type NextApply = "holds" | "contestedIfRewritten" | "contested";
+
+/** What becomes of a later edit of the same field. A conflict and an ignored edit are both reported. */
+export type LaterEdit = "arrives" | "conflicts" | "ignored" | "notInFile";

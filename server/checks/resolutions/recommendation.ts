@@ -1,0 +1,105 @@
+/**
+ * Orders a dispute's resolutions by who changed the field and by the other manager's habit.
+ * Invariants: nothing is recommended unless the evidence decides. No recommendation loses an edit of the user's, overwrites a Secret's
+ * value or deletes a claim.
+ */
+
+import { equalValues } from "../../../shared/fieldpath/compare.ts";
+import { printPath } from "../../../shared/fieldpath/printPath.ts";
+import { hasChildren, isMap } from "../../../shared/fieldpath/value.ts";
+import { findNotationDifferences } from "../../../shared/ownership/compareValues.ts";
+import { hasItemsToKeep } from "../../../shared/ownership/controllers.ts";
+import { isCurrentEntry } from "../../../shared/ownership/fields/leftovers.ts";
+import { classifyManager } from "../../../shared/ownership/roles.ts";
+import { describeForceDamage, isInjectedValue } from "../rules/advice/force.ts";
+import { advisePlatformOptOut } from "../rules/advice/platforms.ts";
+import { isSecretData } from "../rules/advice/secrets.ts";
+import { onlyAddsTo } from "./dispute.ts";
+import type { Dispute, Intent } from "./model.ts";
+import { findForceObstacle, listProposals } from "./proposals.ts";
+
+/** The intent that the evidence asks for, among those for which `isAvailable` holds. Undefined if the user must choose. */
+export function recommendIntent(dispute: Dispute, isAvailable: (intent: Intent) => boolean): Intent | undefined {
+  return listDecidedIntents(dispute).find((intent) => !doesDamage(dispute, intent) && isAvailable(intent));
+}
+
+function doesDamage({ snapshot, kind, field }: Dispute, intent: Intent): boolean {
+  if (intent === "leave" || intent === "take-theirs" || kind === "extra") return false;
+  return isSecretData(snapshot, field.path) || describeForceDamage(snapshot, field) !== undefined;
+}
+
+/** The intents that would be right, best first. */
+function listDecidedIntents(dispute: Dispute): readonly Intent[] {
+  const { snapshot, kind, field, authorship, habit } = dispute;
+  if (kind === "lost-item") return ["keep-mine"];
+  if (kind === "extra") return hasStoppedDeploying(dispute) ? ["take-over"] : [];
+  if (findForceObstacle(dispute) !== undefined || advisePlatformOptOut(snapshot, field.managers) !== undefined) return [];
+  if (isSameValue(dispute)) return habit === "rewrites" && !hasChildren(field.sent) ? ["leave", "take-theirs"] : ["take-theirs"];
+  switch (authorship.changedBy) {
+    case "me":
+      if (habit === "rewrites" && !hasChildren(field.sent)) return [];
+      return hasStoppedDeploying(dispute) ? ["take-over", "keep-mine"] : ["keep-mine"];
+    case "them":
+      return listIntentsForTheirChange(dispute);
+    case "both-apart":
+      // The file may have their change already, or the cluster the user's.
+      if (listProposals(dispute, "merge").length > 0) return ["merge"];
+      return [equalValues(authorship.merged ?? null, field.live ?? null) ? "take-theirs" : "keep-mine"];
+    case "both-same":
+      return [];
+    case "unknown":
+      if (hasStoppedDeploying(dispute)) return ["take-over"];
+      // No value of the file would last, so only an edit that the user is known to have made leaves a doubt.
+      return habit === "rewrites" && !authorship.hasOwnEdit && !holdsOwnItems(dispute) ? ["leave"] : [];
+  }
+}
+
+function listIntentsForTheirChange(dispute: Dispute): readonly Intent[] {
+  const { snapshot, field, habit } = dispute;
+  if (habit === "hand" || habit === "former" || habit === "deployer") return [];
+  if (!holdsOwnItems(dispute)) return habit !== "unknown" || describeForceDamage(snapshot, field) !== undefined ? ["leave"] : [];
+  if (isSpecificToLiveObject(dispute)) return habit === "unknown" ? [] : ["leave"];
+  if (onlyAddsTo(field.sent, field.live)) return ["take-theirs"];
+  return habit === "unknown" ? [] : ["leave", "take-theirs"];
+}
+
+/** All intents, in the order in which a choice states them. */
+export function orderIntents({ kind, authorship, habit }: Dispute): readonly Intent[] {
+  if (kind === "extra")
+    return habit === "hand" ? ["take-theirs", "keep-mine", "leave"] : ["take-over", "keep-mine", "take-theirs", "leave"];
+  if (habit === "former") return ["take-over", "keep-mine", "merge", "take-theirs", "leave"];
+  if (habit === "rewrites") return ["merge", "leave", "take-theirs", "keep-mine"];
+  if (authorship.hasOwnEdit || habit === "hand") return ["merge", "keep-mine", "take-theirs", "leave"];
+  return ["merge", "take-theirs", "leave", "keep-mine"];
+}
+
+/** Whether both sides mean one value, and only spell it differently. 80 and "80" do not: in a port, one is a number and the other a name. */
+export function isSameValue({ snapshot, field: { path, live, sent } }: Dispute): boolean {
+  const causes = live === undefined || sent === undefined ? undefined : findNotationDifferences(snapshot, path, live, sent);
+  return causes !== undefined && !causes.includes("numberOrText");
+}
+
+function holdsOwnItems({ snapshot, field }: Dispute): boolean {
+  return hasItemsToKeep(snapshot, field.path) && !isInjectedValue(snapshot, field);
+}
+
+/** Whether the live value fits only this instance of the object: a hash that a controller adds to a selector, or a generated Secret's name. */
+export function isSpecificToLiveObject({ snapshot, field, habit }: Dispute): boolean {
+  if (snapshot.object.kind === "ServiceAccount") return /^\.(?:imagePullS|s)ecrets$/.test(printPath(field.path));
+  return habit === "rewrites" && isMap(field.live);
+}
+
+/** Whether the former managers are the past of this manifest: no unit of theirs is installed, and none wrote after this deployer. */
+function hasStoppedDeploying({ snapshot, field: { managers }, habit }: Dispute): boolean {
+  const { live, applier, otherUnits = [] } = snapshot;
+  if (habit !== "former" || live.state !== "live" || !applier.decided) return false;
+  const lastOwnWrite = live.live.managedFields.find((entry) => isCurrentEntry(applier, entry))?.time;
+  return managers.every((owner) => {
+    const { role, kind } = classifyManager(snapshot, owner);
+    if (role === "own") return true;
+    const isInstalled = otherUnits.some((unit) => unit.presence !== "unknown" && unit.managers.includes(owner.manager));
+    const wroteLater = lastOwnWrite !== undefined && owner.time !== undefined && owner.time > lastOwnWrite;
+    // A reconciler may be running although none of its units was read, and an anonymous entry may hold anybody's edit.
+    return !isInstalled && !wroteLater && kind !== "deployer" && kind !== "nobody";
+  });
+}

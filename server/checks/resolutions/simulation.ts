@@ -1,0 +1,172 @@
+/**
+ * Plays a resolution: the apply after its steps, the other manager's next write, a second apply, a later edit of the field, and a creation
+ * on an empty cluster. The parts after the first apply are played only when they are read.
+ */
+
+import { predictUpdate } from "../../../shared/apply/predictUpdate.ts";
+import { memoize } from "../../../shared/fieldpath/collections.ts";
+import { equalValues } from "../../../shared/fieldpath/compare.ts";
+import type { FieldPath } from "../../../shared/fieldpath/pathElement.ts";
+import { pathsOverlap } from "../../../shared/fieldpath/pathElement.ts";
+import type { Value } from "../../../shared/fieldpath/value.ts";
+import { hasChildren, isCollection, isList, isMap, isTruthy, mapValues } from "../../../shared/fieldpath/value.ts";
+import { toKeyPath } from "../../../shared/manifest/keyPaths.ts";
+import { valueAtKeyPath, withValueAtKeyPath } from "../../../shared/manifest/setValue.ts";
+import { findNotationDifferences } from "../../../shared/ownership/compareValues.ts";
+import { findIgnoredField } from "../../../shared/ownership/fields/ignoredFields.ts";
+import { dropRefusedFields, findConflict, predict, withoutFields } from "../../../shared/ownership/predict.ts";
+import { classifyManager } from "../../../shared/ownership/roles.ts";
+import { mergeStringDataIntoData } from "../../../shared/ownership/secrets.ts";
+import type { Snapshot } from "../../../shared/ownership/snapshot.ts";
+import type { ObjectState } from "../../../shared/ownership/writes/stateAfter.ts";
+import { predictSettledState } from "../../../shared/ownership/writes/stateAfter.ts";
+import { valueAtPath } from "../../../shared/typed/atPath.ts";
+import { toWrittenPath, withLiveValue } from "../fixes/keepLive/writeLiveValue.ts";
+import { breaksObjectCreation, causesNewFailure } from "../fixes/simulate.ts";
+import { onlyAddsTo } from "./dispute.ts";
+import type { Dispute, LaterEdit, NextApply, Proposal } from "./model.ts";
+import { replaceLiveObject } from "./steps.ts";
+
+export interface Outcome {
+  /** The apply that was played. Conflicts that the steps leave open are set aside in it. */
+  readonly applied: Snapshot;
+  readonly objectAfter: Value;
+  readonly nextApply: NextApply;
+  readonly laterEdit: LaterEdit;
+}
+
+/** Why a proposal is no resolution, phrased to end a sentence. */
+export interface SimulationFailure {
+  readonly failure: string;
+}
+
+/** `prepared` is the dispute's snapshot after all steps, which may include those of other resolutions. */
+export function simulateResolution(dispute: Dispute, proposal: Proposal, prepared: Snapshot): Outcome | SimulationFailure {
+  const { snapshot, field } = dispute;
+  if (findConflict(prepared, field.path) !== undefined) return { failure: "the field would still conflict" };
+  const applied = setConflictsAside(prepared);
+  const state = predictResolvedState(applied);
+  if (state === undefined) return { failure: "the result of the apply is not known" };
+  if (causesNewFailure(snapshot, applied)) return { failure: "the apply would fail" };
+  if (prepared.object !== snapshot.object && breaksObjectCreation(snapshot, prepared))
+    return { failure: "the object could not be created on an empty cluster" };
+  if (!reachesIntent(dispute, proposal, applied, state.object)) return { failure: "the apply would not end with that value" };
+  return {
+    applied,
+    objectAfter: state.object,
+    get nextApply() {
+      return playNextApply(dispute, applied, state);
+    },
+    get laterEdit() {
+      return playLaterEdit(dispute, applied, state);
+    },
+  };
+}
+
+/** The user resolves the other conflicts separately, so they get their live values here. Memoized. */
+export const setConflictsAside: (snapshot: Snapshot) => Snapshot = memoize((snapshot) => {
+  const { conflicts } = predict(snapshot);
+  if (conflicts.length === 0) return snapshot;
+  const { object, kind } = snapshot;
+  let value = object.value;
+  for (const { path, live } of conflicts)
+    value = live === undefined ? withoutFields(value, [path], kind.type) : withLiveValue(value, { path, live }, kind.type);
+  return { ...snapshot, object: { ...object, value } };
+});
+
+/** A field that the server refused before the steps has a finding of its own, and does not hide what they do. Memoized. */
+export const predictResolvedState: (snapshot: Snapshot) => ObjectState | undefined = memoize((snapshot) =>
+  predictSettledState((predict(snapshot).verdict === "refused" && dropRefusedFields(snapshot)) || snapshot),
+);
+
+function reachesIntent({ kind, field, leftovers }: Dispute, proposal: Proposal, applied: Snapshot, objectAfter: Value): boolean {
+  const hasValue = (path: FieldPath, value: Value | undefined): boolean => {
+    const stored = valueAtPath(objectAfter, path, applied.kind.type);
+    if (stored === undefined || value === undefined) return stored === value;
+    return equalValues(stored, value) || findNotationDifferences(applied, path, stored, value) !== undefined;
+  };
+  const theirFields = kind === "extra" ? leftovers : [field];
+  if (proposal.intent === "leave" || proposal.intent === "take-theirs")
+    return proposal.resetsOnce === true || theirFields.every(({ path, live }) => hasValue(path, live));
+  if (kind === "extra") return leftovers.some(({ path, live }) => !hasValue(path, live));
+  if (kind === "lost-item") return valueAtPath(objectAfter, field.path, applied.kind.type) !== undefined;
+  // A fight leaves the file's value in place half of the time, and the server stores a zero value as nothing.
+  return !hasValue(field.path, field.live) || !isTruthy(field.live) || hasValue(field.path, readSentValue(applied, field.path));
+}
+
+function readSentValue({ object, kind }: Snapshot, path: FieldPath): Value | undefined {
+  return valueAtPath(mergeStringDataIntoData(object.value), path, kind.type);
+}
+
+/** The snapshot of the apply after this one. Force is given once, and the other options stay. */
+function toNextSnapshot({ snapshot }: Dispute, applied: Snapshot, state: ObjectState): Snapshot {
+  const { applier, object } = applied;
+  const wasForced = snapshot.applier.decided && snapshot.applier.force === true;
+  return {
+    ...replaceLiveObject(applied, state),
+    applier: applier.decided && applier.force === true ? { ...applier, force: wasForced } : applier,
+    ...(applied.policy?.release !== undefined && { released: object.value, isInLastRelease: true }),
+  };
+}
+
+function playNextApply(dispute: Dispute, applied: Snapshot, state: ObjectState): NextApply {
+  const { kind, field, habit } = dispute;
+  const isRetired = habit === "former" && dispute.authorship.changedBy !== "them";
+  if (kind === "lost-item" || habit === "hand" || isRetired) return "holds";
+  if (!isContestedAfterRewrite(dispute, applied, state)) return "holds";
+  const rewrites = habit === "rewrites" || field.managers.some((owner) => classifyManager(applied, owner).revertsChanges === "yes");
+  return rewrites ? "contested" : "contestedIfRewritten";
+}
+
+function isContestedAfterRewrite(dispute: Dispute, applied: Snapshot, state: ObjectState): boolean {
+  const { path, managers } = dispute.field;
+  const { type, resetFields } = applied.kind;
+  const [writer] = managers;
+  const keys = toKeyPath(state.object, path, type);
+  if (writer === undefined || readSentValue(applied, path) === undefined) return false;
+  // The server stores no zero value, so the other manager's next write differs in any case.
+  if (keys === undefined) return true;
+  const storedValue = valueAtKeyPath(state.object, keys) ?? null;
+  const nextValue = predictNextValue(dispute, storedValue);
+  if (equalValues(nextValue, storedValue)) return false;
+  const object = withValueAtKeyPath(state.object, keys, nextValue);
+  const { manager, subresource } = writer;
+  const managedFields = predictUpdate({ live: { ...state, problems: [] }, object, type, manager, subresource, resetFields });
+  const next = toNextSnapshot(dispute, applied, { object, managedFields });
+  const valueAfter = valueAtPath(predict(next).result?.object, path, type);
+  return valueAfter === undefined || !equalValues(valueAfter, nextValue);
+}
+
+/** A manager that only adds to a list has nothing to write while its additions are there. Any other restores its value, or moves on. */
+function predictNextValue({ field: { live = null, sent }, authorship: { merged, changedBy } }: Dispute, storedValue: Value): Value {
+  const theirVersion = changedBy === "both-apart" ? merged : live;
+  const onlyAdds = isCollection(sent) && hasChildren(sent) && onlyAddsTo(sent, theirVersion);
+  if (onlyAdds && onlyAddsTo(theirVersion, storedValue)) return storedValue;
+  return equalValues(storedValue, live) ? varyValue(live) : live;
+}
+
+function playLaterEdit(dispute: Dispute, applied: Snapshot, state: ObjectState): LaterEdit {
+  const { path } = dispute.field;
+  const next = toNextSnapshot(dispute, applied, state);
+  const { object, kind } = next;
+  const keys = toKeyPath(object.value, toWrittenPath(next, path), kind.type);
+  if (keys === undefined) return "notInFile";
+  // An item's keys identify it, so only a change of another field is an edit of it.
+  if (path.at(-1)?.kind !== "field") return "arrives";
+  const value = withValueAtKeyPath(object.value, keys, varyValue(valueAtKeyPath(object.value, keys) ?? null));
+  const edited = { ...next, object: { ...object, value } };
+  if (predict(edited).conflicts.some((conflict) => pathsOverlap(conflict.path, path))) return "conflicts";
+  return findIgnoredField(edited, path)?.isApplied === false ? "ignored" : "arrives";
+}
+
+/** Returns another value of the same type. In a list or map, the last scalar changes. */
+function varyValue(value: Value): Value {
+  if (isList(value)) return value.map((item, index) => (index === value.length - 1 ? varyValue(item) : item));
+  if (isMap(value)) {
+    const lastKey = [...value.keys()].at(-1);
+    return mapValues(value, (child, key) => (key === lastKey ? varyValue(child) : child));
+  }
+  if (typeof value === "boolean") return !value;
+  if (typeof value === "number" || typeof value === "bigint") return Number(value) + 1;
+  return `1${value ?? ""}`;
+}

@@ -1,0 +1,81 @@
+/** Turns the steps of proposals into commands and arguments, and into the snapshot that the next apply starts from. */
+
+import { isPartialManifest } from "../../../shared/ownership/fields/droppedFields.ts";
+import type { AdvisedCommand } from "../../../shared/ownership/finding.ts";
+import { toServerSideApplier } from "../../../shared/ownership/migration.ts";
+import type { LiveObject, Snapshot } from "../../../shared/ownership/snapshot.ts";
+import { getServerSideOptionName } from "../../../shared/ownership/writes/clientSideApply.ts";
+import { buildLastAppliedRemoval } from "../rules/advice/lastApplied.ts";
+import { getForceOption } from "../rules/advice/tool.ts";
+import { isLiveObjectEffect, simulateCommand } from "../rules/commands/simulateCommand.ts";
+import { planLiveRemoval } from "../rules/retirement/liveRemoval.ts";
+import { planRetirement } from "../rules/retirement/planRetirement.ts";
+import { adviseRetirement } from "../rules/retirement/retirementText.ts";
+import type { ApplyOption, LiveChange } from "./model.ts";
+
+/** Builds one command per kind of change, since a command is planned against the object as it is now. Undefined if one cannot be built. */
+export function planCommands(snapshot: Snapshot, changes: readonly LiveChange[]): readonly AdvisedCommand[] | undefined {
+  const entries = changes.flatMap((change) => (change.kind === "retire" ? change.entries : []));
+  const paths = changes.flatMap((change) => (change.kind === "forget" ? change.paths : []));
+  const leftovers = changes.flatMap((change) => (change.kind === "remove" ? change.leftovers : []));
+  const commands: (AdvisedCommand | undefined)[] = [];
+  if (entries.length > 0) commands.push(adviseRetirement(snapshot, planRetirement(snapshot, entries))?.command);
+  if (leftovers.length > 0) commands.push(planLiveRemoval(snapshot, leftovers)?.command);
+  if (paths.length > 0) commands.push(buildLastAppliedRemoval(snapshot, ...paths));
+  return commands.every((command) => command !== undefined) ? commands : undefined;
+}
+
+/** The snapshot after the commands have run, with the apply's options. Undefined if the API server would refuse a command. */
+export function prepareApply(edited: Snapshot, commands: readonly AdvisedCommand[], options: readonly ApplyOption[]): Snapshot | undefined {
+  let snapshot = edited;
+  for (const { effect } of commands) {
+    const after = isLiveObjectEffect(effect) ? simulateCommand(snapshot, effect) : undefined;
+    if (after === undefined) return undefined;
+    // After a take-over the applier's entry has more than the file, which would suggest a partial file.
+    snapshot = after.applier.decided && !isPartialManifest(edited) ? { ...after, applier: { ...after.applier, partial: false } } : after;
+  }
+  return withApplyOptions(snapshot, options);
+}
+
+export function withApplyOptions(snapshot: Snapshot, options: readonly ApplyOption[]): Snapshot {
+  if (options.length === 0 || !snapshot.applier.decided) return snapshot;
+  let applier = snapshot.applier;
+  for (const option of options) {
+    if (option.kind === "server-side") applier = toServerSideApplier(applier);
+    if (option.kind === "field-manager") applier = { ...applier, manager: option.manager };
+  }
+  const isForced = applier.with === "server-side" && options.some(({ kind }) => kind === "force");
+  return { ...snapshot, applier: isForced ? { ...applier, force: true } : applier };
+}
+
+export interface OptionText {
+  /** The option in the words of the deployer. */
+  readonly text: string;
+  /** What to add to the command line. Empty if the tool takes the option elsewhere. */
+  readonly arguments: readonly string[];
+  /** Whether every later apply needs it too. */
+  readonly isPermanent: boolean;
+}
+
+/** `options` are all those of the apply, since the way to force depends on the others. */
+export function describeOption(snapshot: Snapshot, option: ApplyOption, options: readonly ApplyOption[]): OptionText {
+  const toOptionText = (text: string): OptionText => ({
+    text,
+    arguments: text.startsWith("--") ? text.split(" ") : [],
+    isPermanent: option.kind !== "force",
+  });
+  switch (option.kind) {
+    case "force":
+      return toOptionText(getForceOption(withApplyOptions(snapshot, options)) ?? "force");
+    case "server-side":
+      return toOptionText(getServerSideOptionName(snapshot));
+    case "field-manager":
+      return { ...toOptionText(`--field-manager=${option.manager}`), arguments: [`--field-manager=${option.manager}`] };
+  }
+}
+
+/** The snapshot after a command has changed the live object. */
+export function replaceLiveObject(snapshot: Snapshot, change: Partial<LiveObject>): Snapshot {
+  const { live } = snapshot;
+  return live.state === "live" ? { ...snapshot, live: { ...live, live: { ...live.live, ...change } } } : snapshot;
+}
