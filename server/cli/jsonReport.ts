@@ -6,6 +6,7 @@
 import type { ManagedFieldsEntry, PredictionCertainty } from "../../shared/apply/model.ts";
 import { printPath } from "../../shared/fieldpath/printPath.ts";
 import type { Position } from "../../shared/manifest/lineIndex.ts";
+import type { ChangedBy } from "../../shared/ownership/authorship.ts";
 import { composeAdviceWithCommand, type Severity } from "../../shared/ownership/finding.ts";
 import type { Applier, ApplyMethod, LiveLookupResult } from "../../shared/ownership/snapshot.ts";
 import type { ObjectKey } from "../io/cluster/ports.ts";
@@ -32,10 +33,15 @@ import type {
 } from "../unit/types/public.ts";
 import { countRunTotals, type PlanRun, type RunCounts } from "./model.ts";
 import { toOneBased } from "./reports/annotations.ts";
+import { areAllDisputesTried } from "./resolve/recipeSteps.ts";
+import type { JsonResolution } from "./resolve/resolutionJson.ts";
+import { toJsonResolution } from "./resolve/resolutionJson.ts";
 
 /** The JSON output of `check`. */
 export interface JsonReport {
   readonly findings: readonly JsonFinding[];
+  /** Set if the run has too many disputed fields to try their resolutions. `resolve -o json` has them. */
+  readonly resolutionsOmitted?: true;
   readonly objects: readonly JsonObjectReport[];
   /** Documents that are not checked, and why. */
   readonly leftOut: readonly JsonLeftOut[];
@@ -113,6 +119,9 @@ export interface JsonFinding {
   readonly object: ObjectKey | undefined;
   readonly managers: readonly JsonManager[];
   readonly certainty: PredictionCertainty;
+  /** For a finding about another manager's field, unless the run has more of those than `check` tries. */
+  readonly changedBy?: ChangedBy;
+  readonly resolutions?: readonly JsonResolution[];
 }
 
 export type JsonManager = Pick<ManagedFieldsEntry, "manager" | "operation" | "apiVersion" | "subresource" | "time">;
@@ -142,8 +151,15 @@ export interface JsonObjectReport {
 /** Builds the report: all findings, including hints, and how each object was compared. */
 export function buildJsonReport(run: PlanRun): JsonReport {
   const { plans, getFileName } = run;
+  const listsResolutions = areAllDisputesTried(plans);
   return {
-    findings: plans.flatMap((plan) => listFindings([plan]).map((finding) => toJsonFinding(run, plan, finding))),
+    findings: plans.flatMap((plan) =>
+      listFindings([plan]).map((finding) => ({
+        ...toJsonFinding(run, plan, finding),
+        ...(listsResolutions && toJsonDispute(run, finding)),
+      })),
+    ),
+    ...(!listsResolutions && { resolutionsOmitted: true }),
     objects: listSentObjects(plans).map((object) => toJsonObject(getFileName(object.file), object)),
     leftOut: plans.flatMap((plan) =>
       listSkippedInputs(plan).map((skippedDocument) => ({ ...toJsonLocation(run, plan, skippedDocument), reason: skippedDocument.reason })),
@@ -230,6 +246,11 @@ function toJsonFinding({ getFileName }: PlanRun, plan: Plan, finding: PlanFindin
   };
 }
 
+function toJsonDispute({ getFileName }: PlanRun, { dispute }: PlanFinding): Pick<JsonFinding, "changedBy" | "resolutions"> {
+  if (dispute === undefined) return {};
+  return { changedBy: dispute.changedBy, resolutions: dispute.resolutions.map((resolution) => toJsonResolution(resolution, getFileName)) };
+}
+
 export function toJsonManager({ manager, operation, apiVersion, subresource, time }: Omit<ManagedFieldsEntry, "fields">): JsonManager {
   return { manager, operation, apiVersion, subresource, time };
 }
@@ -258,6 +279,6 @@ function toJsonApplier(applier: Applier): JsonObjectReport["as"] {
   return { manager: applier.manager, with: applier.with, force: applier.force, inferred: applier.inferred, evidence: applier.evidence };
 }
 
-function toJsonKey({ apiVersion, kind, namespace, name }: ObjectKey): ObjectKey {
+export function toJsonKey({ apiVersion, kind, namespace, name }: ObjectKey): ObjectKey {
   return { apiVersion, kind, namespace, name };
 }

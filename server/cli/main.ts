@@ -31,6 +31,7 @@ const environment: Omit<CliEnvironment, "cwd"> = {
   stdout: (text) => process.stdout.write(text),
   stderr: (text) => process.stderr.write(text),
   stdin: () => readStream(process.stdin, maxInputBytes),
+  ask: process.stdout.isTTY && process.stdin.isTTY ? askOnTerminal : undefined,
   now: Date.now,
   prepareForLargeRun() {
     limitHeapGrowth();
@@ -63,6 +64,15 @@ async function runCli(): Promise<number> {
     return failWith(environment, describeUnreadable(".", noSuchFileMessage));
   }
   return runCommandLine(process.argv.slice(2), { ...environment, cwd });
+}
+
+async function askOnTerminal(question: string): Promise<string | undefined> {
+  const { createInterface } = await import("node:readline");
+  const lines = createInterface({ input: process.stdin, output: process.stdout });
+  return new Promise<string | undefined>((resolve) => {
+    lines.once("close", () => resolve(undefined));
+    lines.question(question, resolve);
+  }).finally(() => lines.close());
 }
 
 async function loadCluster(requestTimeoutMs?: number, impersonation?: Impersonation): Promise<Cluster> {

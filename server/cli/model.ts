@@ -23,6 +23,8 @@ export interface CliEnvironment {
   readonly stdout: (text: string) => void;
   readonly stderr: (text: string) => void;
   readonly stdin: () => Promise<Uint8Array>;
+  /** Reads the answer to a question. Absent unless stdin and stdout are a terminal. Resolves to undefined at the end of input. */
+  readonly ask?: ((question: string) => Promise<string | undefined>) | undefined;
   readonly now: () => number;
   readonly cluster: (requestTimeoutMs?: number, impersonation?: Impersonation) => Promise<Cluster>;
   readonly version: () => string;

@@ -7,6 +7,7 @@ export { resolutionFixIds } from "./fix.ts";
 export { fixAll } from "./fixAll.ts";
 export { listHoverLinkFixes, listSimulatedFixes } from "./fixes.ts";
 export { type LiveField, listKeepableHandEdits, type OmittedField, selectLiveFields } from "./keepLive/liveFields.ts";
+export { isPathNamed } from "./keepLive/namedPaths.ts";
 export { buildLiveValueEdits, hasLiveValue, toWrittenPath, withLiveValue } from "./keepLive/writeLiveValue.ts";
 export {
   dropsLastingEdit,
@@ -20,7 +21,7 @@ export {
   type OwnedField,
   withoutManifestFields,
 } from "./leaveField.ts";
-export { breaksObjectCreation, causesNewError, simulateEdits } from "./simulate.ts";
+export { breaksObjectCreation, causesNewError, causesNewFailure, simulateEdits } from "./simulate.ts";
 export { addRemarkToTitle, droppedEditRemark, fitFieldIntoTitle, fitTextIntoTitle, maxTitleLength } from "./titles.ts";
 export { isExportedFromCluster } from "./unowned/candidates.ts";
 export { describeWhatNewClusterLacks, findUnownedFields, type UnownedField } from "./unowned/unownedFields.ts";

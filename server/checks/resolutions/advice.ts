@@ -36,18 +36,13 @@ export interface AdviceContext {
   readonly leaving?: string | undefined;
   /** The intents that cannot be carried out, each with the reason, phrased to end a sentence. */
   readonly failures?: ReadonlyMap<Intent, string> | undefined;
-  /** The proposals that have passed their simulation. By default each intent has its first. */
-  readonly proposals?: readonly Proposal[] | undefined;
 }
 
 export function adviseOnDispute(dispute: Dispute, context: AdviceContext = {}): Advice {
-  const findProposal = (intent: Intent): Proposal | undefined =>
-    context.failures?.has(intent)
-      ? undefined
-      : (context.proposals ?? listProposals(dispute, intent)).find((proposal) => proposal.intent === intent);
-  const recommended = recommendIntent(dispute, (intent) => findProposal(intent) !== undefined);
-  const intents = recommended === undefined ? selectStatedIntents(dispute, findProposal) : [recommended];
-  const proposals = intents.flatMap((intent) => findProposal(intent) ?? []);
+  const isAvailable = (intent: Intent): boolean => !context.failures?.has(intent) && listProposals(dispute, intent).length > 0;
+  const recommended = recommendIntent(dispute, isAvailable);
+  const intents = listAdvisedIntents(dispute, isAvailable);
+  const proposals = intents.flatMap((intent) => listProposals(dispute, intent).slice(0, 1));
   if (dispute.kind === "extra") return { ...adviseOnExtraFields(dispute, proposals), isFromResolutions: true };
   const speech: Speech = { ...context, dispute, isRecommended: recommended !== undefined };
   const choices = proposals.map((proposal) => describeProposal(speech, proposal));
@@ -73,10 +68,11 @@ function needsForce(proposal: Proposal | undefined): boolean {
   return proposal?.options?.some(({ kind }) => kind === "force") === true;
 }
 
-/** The choices that are worth a sentence. `resolve` lists the others too. */
-function selectStatedIntents(dispute: Dispute, findProposal: (intent: Intent) => Proposal | undefined): readonly Intent[] {
+/** The recommended intent, or else the choices that are worth a sentence. `resolve` lists the others too. */
+export function listAdvisedIntents(dispute: Dispute, isAvailable: (intent: Intent) => boolean): readonly Intent[] {
   const { kind, habit, field } = dispute;
-  const isAvailable = (intent: Intent): boolean => findProposal(intent) !== undefined;
+  const recommended = recommendIntent(dispute, isAvailable);
+  if (recommended !== undefined) return [recommended];
   return orderIntents(dispute).filter((intent) => {
     if (kind === "extra") return isAvailable(intent);
     // A person or a deployer does not keep a field up to date, and a value that a program keeps writing is out of date soon.

@@ -26,7 +26,7 @@ export function planCommands(snapshot: Snapshot, changes: readonly LiveChange[])
 }
 
 /** The snapshot after the commands have run, with the apply's options. Undefined if the API server would refuse a command. */
-export function prepareApply(edited: Snapshot, commands: readonly AdvisedCommand[], options: readonly ApplyOption[]): Snapshot | undefined {
+export function withSteps(edited: Snapshot, commands: readonly AdvisedCommand[], options: readonly ApplyOption[]): Snapshot | undefined {
   let snapshot = edited;
   for (const { effect } of commands) {
     const after = isLiveObjectEffect(effect) ? simulateCommand(snapshot, effect) : undefined;

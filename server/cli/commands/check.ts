@@ -13,9 +13,11 @@ import { printLine } from "../printable.ts";
 import { printMarkdown } from "../reports/markdown.ts";
 import { createDiffPlanRequest, type ObjectDiff } from "../reports/objectDiffs.ts";
 import { logFindings, printReport } from "../reports/report.ts";
+import { composeResolveCommand, createCheckRequest, printRecipeSteps } from "../resolve/recipeSteps.ts";
 
 interface CheckCommandOptions extends CheckOptions {
   readonly markdownFile: string | undefined;
+  readonly resolveCommand: string | undefined;
 }
 
 export const checkCommand: CliCommand<CheckCommandOptions> = {
@@ -40,7 +42,12 @@ export const checkCommand: CliCommand<CheckCommandOptions> = {
       throw new UsageError("--verify asks the cluster, --live compares with saved objects: use one of them");
     if (verify && parsedFlags.getString("base") !== undefined)
       throw new UsageError("--verify asks the cluster, --base works without one: use one of them");
-    return { ...planFlags.read(parsedFlags), verify, markdownFile: parsedFlags.getString("markdown-file") };
+    return {
+      ...planFlags.read(parsedFlags),
+      verify,
+      markdownFile: parsedFlags.getString("markdown-file"),
+      resolveCommand: composeResolveCommand(parsedFlags),
+    };
   },
   run: runCheck,
 };
@@ -55,15 +62,16 @@ async function runCheck(options: CheckCommandOptions, environment: CliEnvironmen
     onNote: (line) => notes.push(line),
     ...(needsDiffs && createDiffPlanRequest("blocks", (diff) => diffs.push(diff))),
     isForReport: true,
-    advisesByRendering: true,
+    resolutions: createCheckRequest(output === "json" ? "all" : "needed"),
   });
   if (planRun === undefined) return exitCodes.usage;
   const report = printReport(planRun, diffs, options, environment);
-  // In a terminal the findings come first, then the notes, and last the summary, which follows the last blank line.
+  // In a terminal the findings come first, then the notes, and then the summary, which follows the last blank line.
   const summaryStart = output === "text" && report.includes("\n\n") ? report.lastIndexOf("\n\n") + 2 : 0;
   if (summaryStart > 0) environment.stdout(report.slice(0, summaryStart));
   for (const note of notes) printLine(environment.stderr, note);
   environment.stdout(report.slice(summaryStart));
+  if (output === "text") environment.stdout(printRecipeSteps(planRun, options.resolveCommand));
   logFindings(planRun, options, environment);
   try {
     if (markdownFile !== undefined) writeAtomically(path.resolve(environment.cwd, markdownFile), printMarkdown(planRun, diffs, options));

@@ -8,11 +8,13 @@ import { extractCommand } from "./extract.ts";
 import { fixCommand } from "./fix.ts";
 import { lspCommand } from "./lsp.ts";
 import { migrateCommand } from "./migrate.ts";
+import { resolveCommand } from "./resolve.ts";
 import { saveCommand } from "./save.ts";
 
 /** All subcommands, in the order of the help text. */
 export const commands: readonly CliCommand[] = [
   checkCommand,
+  resolveCommand,
   diffCommand,
   fixCommand,
   blameCommand,

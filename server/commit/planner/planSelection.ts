@@ -6,6 +6,7 @@ import { printPath } from "../../../shared/fieldpath/printPath.ts";
 import { couldBeManifest } from "../../../shared/manifest/couldBeManifest.ts";
 import { isLockedByGitCrypt } from "../../../shared/manifest/gitCrypt.ts";
 import { parseDocument } from "../../../shared/manifest/parseDocument.ts";
+import { disputeCodes } from "../../checks/resolutions/public.ts";
 import { buildFails } from "../../checks/rules/public.ts";
 import type { Cluster } from "../../io/cluster/ports.ts";
 import { isWithin, readTextFile, type WorkspaceFiles } from "../../io/files/public.ts";
@@ -111,13 +112,16 @@ async function renderAndPlan(planner: Planner, selection: UnitSelection, options
     const planRenderedUnit = (unitToPlan: RenderedUnit, planOptions: PlanOptions): Promise<PredictedUnit> =>
       planAfterClusterReads(session, unit, [...uris, session.openRenderedUnit(unitToPlan, needsRenderedCheck)], planOptions, releaseReads);
     if (needsFieldTracing) return planRenderedUnit(renderedUnit, options);
-    const { onDryRun, ...optionsWithoutDryRun } = options;
-    const untracedPlan = await planRenderedUnit(renderedUnit, optionsWithoutDryRun);
+    // Dry runs and trials are costly, so they wait for the plan that is kept.
+    const { onDryRun, resolutions, ...firstOptions } = options;
+    const untracedPlan = await planRenderedUnit(renderedUnit, firstOptions);
     // Tracing each field to its source takes extra kustomize or Helm runs, so do it only if there are findings to locate.
     const isAtKind = createKindFindingTest(renderedUnit, options);
     const isLocated = (finding: PlanFinding): boolean => unchangedPaths.has(finding.file) || isAtKind(finding);
-    if (!untracedPlan.links?.isOpen && listFindings([untracedPlan]).every(isLocated))
-      return onDryRun ? planRenderedUnit(renderedUnit, options) : untracedPlan;
+    const findings = listFindings([untracedPlan]);
+    const needsTrials = resolutions !== undefined && findings.some(({ code }) => disputeCodes.includes(code));
+    if (!untracedPlan.links?.isOpen && findings.every(isLocated))
+      return onDryRun || needsTrials ? planRenderedUnit(renderedUnit, options) : untracedPlan;
     const tracedUnit = await render("fields");
     return planRenderedUnit(tracedUnit.rendering.refusal === undefined ? tracedUnit : renderedUnit, options);
   });

@@ -23,6 +23,8 @@ import type { QueryContext } from "./context.ts";
 import { isUnitSaved, listFixesInScope } from "./fixes.ts";
 import { placeAndDecide } from "./placeAndDecide.ts";
 import { addRenderedFixesToObjects } from "./renderedFixes.ts";
+import { resolveUnit } from "./resolutions/resolveUnit.ts";
+import type { PlannedScope } from "./resolutions/unitObjects.ts";
 import { planFileRewrites } from "./rewrites.ts";
 import { findSourceFile } from "./sourceFiles.ts";
 import { createFailedDryRunReport } from "./verifications.ts";
@@ -48,6 +50,7 @@ export async function planUnit(
   const { builds } = context;
   const fragments: PlanFragment[] = [];
   const linked: LinkedObject[][] = [];
+  const plannedScopes: PlannedScope[] = [];
   let builtFile: OpenFile | undefined;
   for (const uri of uris) {
     const file = await context.getUpToDateFile(uri, true);
@@ -67,11 +70,15 @@ export async function planUnit(
       const scope = { context, file, build };
       const objects = await addRenderedFixesToObjects(scope, fragment.objects ?? []);
       fragments.push({ ...fragment, objects });
+      plannedScopes.push({ scope, objects });
       if (options.links) linked.push(linkObjects(planContext, build?.file ?? file, build, objects));
     }
   }
   const assembled = assemblePlan(unit, fragments);
-  const plan = options.links ? await relateObjects(assembled, linked.flat(), context, options.links === "unaffected") : assembled;
+  const related = options.links ? await relateObjects(assembled, linked.flat(), context, options.links === "unaffected") : assembled;
+  const resolved = options.resolutions && (await resolveUnit(unit.id, plannedScopes, options.resolutions));
+  const plan =
+    resolved?.recipe === undefined ? related : { ...related, objects: related.objects.map(resolved.complete), recipe: resolved.recipe };
   const wholeUnit = builtFile && (await builds.appliedBy(builtFile, undefined));
   const sentCount = plan.objects.filter(({ removal }) => removal === undefined).length;
   const rendering = typeof wholeUnit === "object" ? wholeUnit.rendering : undefined;

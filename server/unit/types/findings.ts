@@ -7,6 +7,7 @@ import type { Fix } from "../../checks/fixes/public.ts";
 import type { SourceLocation } from "../../repository/deployers/public.ts";
 import type { DisablingChartValue } from "../../repository/render/public.ts";
 import type { LossRemedies } from "./remedies.ts";
+import type { DisputeReport } from "./resolutions.ts";
 import type { FileEdits } from "./unowned.ts";
 
 /** A finding of a plan, located in one of the unit's source files. */
@@ -45,6 +46,8 @@ interface InPlan extends Finding, SourceLocation {
   readonly blocksChange?: true;
   /** The finding's quick fixes, in menu order. Present if `PlanOptions.fixes` is set, and for a finding of the commit. */
   readonly fixes?: readonly PlanFix[];
+  /** For a finding about another manager's field. Present if `PlanOptions.resolutions` is set and its unit was tried. */
+  readonly dispute?: DisputeReport;
   /** For a loss of data in the editor's plan of a change. */
   readonly remedies?: LossRemedies;
 }

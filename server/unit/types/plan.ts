@@ -39,6 +39,7 @@ import type {
 import type { ChangedFile } from "./changedFiles.ts";
 import type { ObjectFinding, PlanFinding, UnitFinding } from "./findings.ts";
 import type { UnitLinks } from "./links.ts";
+import type { Recipe, ResolutionRequest } from "./resolutions.ts";
 import type { LocatedUnownedField, UnitRemoval } from "./unowned.ts";
 
 export interface Plan {
@@ -72,6 +73,8 @@ export interface Plan {
   readonly unapplied?: readonly UnappliedChange[];
   /** Proposed edits to the source files. Empty unless `PlanOptions.rewrite` is set. */
   readonly rewrites?: readonly FileRewrite[];
+  /** The chosen resolutions together. Present if `PlanOptions.resolutions` is set and the unit has a dispute that was tried. */
+  readonly recipe?: Recipe | undefined;
   /** True if the plan covers only those objects of the unit that one open file contributes to. */
   readonly isPartial?: boolean;
   /** The ID of another unit that declares the same deployer object. What both do to one object is counted once. */
@@ -343,8 +346,8 @@ export interface PlanOptions {
   readonly commit?: CommitView;
   /** Compares the unit with the cluster whatever its deployer object says, because other units prove the cluster or the user named it. */
   readonly runsHere?: boolean;
-  /** Renders charts again to find the edit that leaves a field to its owner, and names it in the advice. */
-  readonly advisesByRendering?: boolean;
+  /** Tries the resolutions of the findings about other managers' fields, and combines the chosen ones. */
+  readonly resolutions?: ResolutionRequest;
   /** If given, states, fixes and snapshots are computed only for objects for which it returns true. */
   readonly detailsFor?: (object: PlannedObject) => boolean;
   /** Finds the source line of every rendered field, for `BeforeAfterStates.locate`. By default that happens only if there are findings. */

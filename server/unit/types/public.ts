@@ -28,6 +28,7 @@ export type {
   UnitFilter,
 } from "./plan.ts";
 export type { FileChanges, FixStep, KeepRemedy, LossRemedies } from "./remedies.ts";
+export type { DisputeReport, ObjectEffects, Preview, Resolution, ResolutionRequest } from "./resolutions.ts";
 export type {
   DryRunProposal,
   ExplainedWrite,
@@ -41,4 +42,4 @@ export type {
   SessionHost,
   SessionOptions,
 } from "./session.ts";
-export type { RemoveUnownedFieldsOptions, UnownedFieldRemoval } from "./unowned.ts";
+export type { FileEdits, RemoveUnownedFieldsOptions, UnownedFieldRemoval } from "./unowned.ts";

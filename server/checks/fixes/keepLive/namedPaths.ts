@@ -1,5 +1,5 @@
 /** Finds the fields that the user names by a path, in any of the forms that our output prints. */
-import type { FieldPath } from "../../../../shared/fieldpath/pathElement.ts";
+import type { FieldPath, PathElement } from "../../../../shared/fieldpath/pathElement.ts";
 import { printPath } from "../../../../shared/fieldpath/printPath.ts";
 import type { Value } from "../../../../shared/fieldpath/value.ts";
 import { formatShortFieldPath } from "../../../../shared/ownership/words.ts";
@@ -18,6 +18,17 @@ export function findNamedPaths(text: string, objects: readonly Value[], type: Sc
   if (wholePaths.length > 0 || text.startsWith(".")) return wholePaths;
   const shortPaths = select(({ path }) => normalize(formatShortFieldPath(path)) === wanted);
   return shortPaths.length > 0 ? shortPaths : select(({ spellings }) => spellings.some((spelling) => spelling.endsWith(wanted)));
+}
+
+/** Whether the text is the whole path or its end, with items in either spelling. A leading dot allows only the whole path. */
+export function isPathNamed(text: string, path: FieldPath): boolean {
+  const wanted = normalize(text);
+  const spellings = [printPath(path), path.map(spellElement).join("")].map(normalize);
+  return spellings.some((spelling) => spelling === wanted || (!text.startsWith(".") && spelling.endsWith(wanted)));
+}
+
+function spellElement(element: PathElement): string {
+  return `${element.kind === "field" ? "." : ""}${formatShortFieldPath([element])}`;
 }
 
 interface SpelledField {
@@ -39,8 +50,7 @@ function* listSpelledFields(
 ): Generator<SpelledField> {
   for (const child of listValueChildren(value, type)) {
     const path = [...parent, child.element];
-    const step = formatShortFieldPath([child.element]);
-    const spelling = `${parentSpelling}${child.element.kind === "field" ? "." : ""}${step}`;
+    const spelling = parentSpelling + spellElement(child.element);
     if (spelling === ".status" || spelling === ".metadata.managedFields") continue;
     yield { path, spellings: [normalize(printPath(path)), normalize(spelling)] };
     yield* listSpelledFields(child.value, child.type, path, spelling);

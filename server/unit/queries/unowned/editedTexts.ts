@@ -1,12 +1,22 @@
 /** What files and their objects are after edits that are not written yet. */
+
 import { applyEdits, computeSpanningEdit } from "../../../../shared/manifest/applyEdits.ts";
 import { splitDocuments } from "../../../../shared/manifest/documents.ts";
 import type { Snapshot } from "../../../../shared/ownership/snapshot.ts";
 import { simulateEdits } from "../../../checks/fixes/public.ts";
+import type { RenderedUnit } from "../../../repository/catalog/public.ts";
+import { hasFieldSetInFile } from "../../../repository/render/public.ts";
 import type { FileAnalyzer } from "../../analysis/analysis.ts";
+import { listObjects } from "../../analysis/fileObjects.ts";
+import type { UnitBuild } from "../../builds/fileUnits.ts";
+import { keepObjects } from "../../builds/fileUnits.ts";
+import { findCounterpart } from "../../builds/fixes/keep/keepLiveValues.ts";
 import type { TextsByPath } from "../../builds/fixes/leave/candidate.ts";
 import type { LocatedObject, OpenFile } from "../../openFiles/openFile.ts";
+import { getPlanFileName } from "../../plan/fragment.ts";
 import type { FileEdits } from "../../types/unowned.ts";
+import type { FixScope } from "../leaveFields.ts";
+import { collectUnrenderedTexts, findUnitToEdit } from "../leaveFields.ts";
 
 export function listEditedTexts(files: readonly FileEdits[]): TextsByPath {
   return new Map(files.map(({ path, text, edits }) => [path, applyEdits(text, edits)]));
@@ -34,4 +44,24 @@ export function simulateEditedFile(
       text === edited.text ? [snapshot] : (simulateEdits([snapshot], [computeSpanningEdit(text, edited.text)]) ?? []);
     return editedSnapshot && { snapshot: editedSnapshot, documentStart: edited.start };
   };
+}
+
+/** Renders the scope's objects from the edited texts. A plain manifest is rendered by its deployer, whose object may be among the edits. */
+export async function renderScope(scope: FixScope, texts: TextsByPath): Promise<RenderedUnit | undefined> {
+  const { context, file, build } = scope;
+  const [snapshot] = listObjects(context.analysis, file).flatMap((object) => (build ? [] : (context.analysis.getSnapshot(object) ?? [])));
+  const unit = build ?? (snapshot && (await findUnitToEdit(scope, snapshot)));
+  const edited = await unit?.renderEdited({ texts: new Map([...collectUnrenderedTexts(context, unit), ...texts]), trace: "objects" });
+  if (edited === undefined) return undefined;
+  return build === undefined
+    ? keepObjects(edited, (object) => hasFieldSetInFile(object, getPlanFileName(file)))
+    : keepSameObjects(build, edited);
+}
+
+/** The command line may ask for only some of a unit's objects. */
+function keepSameObjects(build: UnitBuild, edited: RenderedUnit): RenderedUnit {
+  const { objects } = build.rendering;
+  if (objects.length >= edited.rendering.objects.length) return edited;
+  const counterparts = new Set(objects.map((_, index) => findCounterpart(build, index, edited)));
+  return counterparts.has(undefined) ? edited : keepObjects(edited, (object) => counterparts.has(object));
 }

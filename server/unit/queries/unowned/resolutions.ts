@@ -29,7 +29,7 @@ import { findSourceFile } from "../sourceFiles.ts";
 import { listEditedTexts, simulateEditedFile } from "./editedTexts.ts";
 import { getFieldId } from "./lineRemovals.ts";
 
-export interface Resolution {
+export interface OfferedRow {
   /** Its state is the one that it starts with. */
   readonly row: ResolutionRow;
   readonly object: LocatedObject;
@@ -42,7 +42,7 @@ export interface Resolution {
 const maxConflicts = 50;
 
 /** The quick fixes of the objects' conflicts that keep the field in the file, each field's best first. */
-export function listResolutions(objects: readonly LocatedObject[], analysis: FileAnalyzer): readonly Resolution[] {
+export function listResolutions(objects: readonly LocatedObject[], analysis: FileAnalyzer): readonly OfferedRow[] {
   const conflicts = objects.flatMap((object) => {
     const snapshot = object.yamlDocument.lastValidParse == null ? analysis.getSnapshot(object) : undefined;
     if (snapshot === undefined || getUpToDateLiveObject(snapshot.live) === undefined) return [];
@@ -55,7 +55,7 @@ export function listResolutions(objects: readonly LocatedObject[], analysis: Fil
     const offers = listSimulatedFixes({ code: applyConflict.code, path, ordinal: 0, snapshot });
     const fieldId = getFieldId(object, path);
     const isByHand = managers.some((manager) => getManagerRole(snapshot, manager) === "hand");
-    return offers.flatMap(({ id, title, edits, drawback }): Resolution | readonly never[] => {
+    return offers.flatMap(({ id, title, edits, drawback }): OfferedRow | readonly never[] => {
       // A pinned value conflicts again at the owner's next write, so the verdict would promise too much.
       if ((id !== resolutionFixIds.merge && id !== resolutionFixIds.useLiveValue) || drawback === "pinsValue") return [];
       const value = valueAtPath(simulateEdits([snapshot], edits)?.[0]?.object.value, path, snapshot.kind.type);
@@ -84,18 +84,18 @@ function onlyAddsTo(sent: Value | undefined, value: Value): boolean {
 /** Writes the ticked resolutions into the texts that `removal` produces. `files` includes the removal's edits. */
 export async function resolveConflicts(
   scope: FixScope,
-  offered: readonly Resolution[],
+  offered: readonly OfferedRow[],
   removal: UnitRemoval,
   tickedIds: readonly string[] | undefined,
 ): Promise<Pick<UnitRemoval, "resolutions" | "files">> {
-  const isRemoved = ({ row, field }: Resolution): boolean =>
+  const isRemoved = ({ row, field }: OfferedRow): boolean =>
     removal.fields.some(({ state, object, path }) => state === "ticked" && object === row.object && isAtOrBelow(field.path, path));
   const { file, build } = scope;
   const differsFromCommit = createCommitComparer(file, build);
   // A rendering has no history of its own, so an item that the user has just removed looks like one that another manager added.
-  const mayUndoEdit = async ({ snapshot, object, field }: Resolution): Promise<boolean> =>
+  const mayUndoEdit = async ({ snapshot, object, field }: OfferedRow): Promise<boolean> =>
     build !== undefined && (await differsFromCommit(snapshot, file.parts.indexOf(object.yamlDocument), field.path)) === true;
-  const chosen: Resolution[] = [];
+  const chosen: OfferedRow[] = [];
   for (const resolution of offered) {
     const { id, fieldId, state } = resolution.row;
     const isTicked = tickedIds?.includes(id) ?? (state === "ticked" && !(await mayUndoEdit(resolution)));
@@ -118,12 +118,12 @@ export async function resolveConflicts(
 interface WrittenResolutions {
   readonly files: readonly FileEdits[];
   /** Why a resolution could not be written. */
-  readonly refusals: ReadonlyMap<Resolution, string>;
+  readonly refusals: ReadonlyMap<OfferedRow, string>;
 }
 
-function writeIntoFile(scope: FixScope, chosen: readonly Resolution[], earlierEdits: readonly FileEdits[]): WrittenResolutions {
+function writeIntoFile(scope: FixScope, chosen: readonly OfferedRow[], earlierEdits: readonly FileEdits[]): WrittenResolutions {
   const { context, file } = scope;
-  const refusals = new Map<Resolution, string>();
+  const refusals = new Map<OfferedRow, string>();
   if (chosen.length === 0) return { files: earlierEdits, refusals };
   const path = getPlanFileName(file);
   let text = listEditedTexts(earlierEdits).get(path) ?? file.text;
@@ -139,11 +139,11 @@ function writeIntoFile(scope: FixScope, chosen: readonly Resolution[], earlierEd
 async function writeIntoUnit(
   scope: FixScope,
   build: UnitBuild,
-  chosen: readonly Resolution[],
+  chosen: readonly OfferedRow[],
   earlierEdits: readonly FileEdits[],
 ): Promise<WrittenResolutions> {
   const { context } = scope;
-  const refusals = new Map<Resolution, string>();
+  const refusals = new Map<OfferedRow, string>();
   if (chosen.length === 0) return { files: earlierEdits, refusals };
   const { results, texts, textsBefore } = await keepLiveValues(
     {

@@ -3,20 +3,16 @@
  * Invariant: the apply "will succeed" only if `summarize` calls the plan of the edited unit conclusive, with its deletions and its
  * deployer's run. The obstacles only word the other cases, and can only take that verdict away.
  */
+
 import type { Finding, FindingVerdict } from "../../../../shared/ownership/finding.ts";
 import { findConflict, predict } from "../../../../shared/ownership/predict.ts";
 import type { Snapshot } from "../../../../shared/ownership/snapshot.ts";
 import { formatObjectKey, formatShortFieldPath } from "../../../../shared/ownership/words.ts";
 import type { VerdictAfterEdits } from "../../../../shared/protocol/fixes.ts";
 import { checkSnapshot, deletionLosesData, isLiveObjectEffect, simulateCommand } from "../../../checks/rules/public.ts";
-import type { RenderedUnit } from "../../../repository/catalog/public.ts";
-import { hasFieldSetInFile } from "../../../repository/render/public.ts";
 import { listObjects } from "../../analysis/fileObjects.ts";
 import { summarizeOutcome } from "../../analysis/objectOutcome.ts";
-import type { UnitBuild } from "../../builds/builds.ts";
-import { createSingleFileUnit, keepObjects } from "../../builds/fileUnits.ts";
-import { findCounterpart } from "../../builds/fixes/keep/keepLiveValues.ts";
-import type { TextsByPath } from "../../builds/fixes/leave/candidate.ts";
+import { createSingleFileUnit } from "../../builds/fileUnits.ts";
 import type { LocatedObject } from "../../openFiles/openFile.ts";
 import { assemblePlan, getPlanFileName, type PlanContext, type PlanFragment } from "../../plan/fragment.ts";
 import { planUnitRendering } from "../../plan/planBuild.ts";
@@ -28,10 +24,10 @@ import { toPlan } from "../../plan/toPlan.ts";
 import type { ObjectOutcome, Plan, PlannedObject } from "../../types/plan.ts";
 import type { UnitRemoval } from "../../types/unowned.ts";
 import type { QueryContext } from "../context.ts";
-import { collectUnrenderedTexts, type FixScope, findUnitToEdit } from "../leaveFields.ts";
+import type { FixScope } from "../leaveFields.ts";
 import { placeAndDecide } from "../placeAndDecide.ts";
 import { findSourceFile } from "../sourceFiles.ts";
-import { listEditedTexts, simulateEditedFile } from "./editedTexts.ts";
+import { listEditedTexts, renderScope, simulateEditedFile } from "./editedTexts.ts";
 import { fetchPendingLiveObjects } from "./liveReads.ts";
 import { describeApplyNow, describeObstacles, describePlan, type Obstacles } from "./verdictText.ts";
 
@@ -89,26 +85,6 @@ async function simulateAfterEdits(scope: FixScope, removal: UnitRemoval, deletio
     await fetchPendingLiveObjects(context, editedBuild.file);
     return simulateApply({ context, file: editedBuild.file, build: editedBuild }, removal, deletions, context.analysis.getSnapshot);
   });
-}
-
-/** Renders the scope's objects from the edited texts. A plain manifest is rendered by its deployer, whose object may be among the edits. */
-async function renderScope(scope: FixScope, texts: TextsByPath): Promise<RenderedUnit | undefined> {
-  const { context, file, build } = scope;
-  const [snapshot] = listObjects(context.analysis, file).flatMap((object) => (build ? [] : (context.analysis.getSnapshot(object) ?? [])));
-  const unit = build ?? (snapshot && (await findUnitToEdit(scope, snapshot)));
-  const edited = await unit?.renderEdited({ texts: new Map([...collectUnrenderedTexts(context, unit), ...texts]), trace: "objects" });
-  if (edited === undefined) return undefined;
-  return build === undefined
-    ? keepObjects(edited, (object) => hasFieldSetInFile(object, getPlanFileName(file)))
-    : keepSameObjects(build, edited);
-}
-
-/** The command line may ask for only some of a unit's objects. */
-function keepSameObjects(build: UnitBuild, edited: RenderedUnit): RenderedUnit {
-  const { objects } = build.rendering;
-  if (objects.length >= edited.rendering.objects.length) return edited;
-  const counterparts = new Set(objects.map((_, index) => findCounterpart(build, index, edited)));
-  return counterparts.has(undefined) ? edited : keepObjects(edited, (object) => counterparts.has(object));
 }
 
 function createPlanContext(context: QueryContext): PlanContext {

@@ -1,0 +1,133 @@
+/**
+ * The `resolve` command: chooses a resolution for each field that is contested with another manager, shows what they do together, and
+ * writes their edits. It never writes to the cluster: commands and options of the apply are printed.
+ * Invariant: nothing is written unless a fresh read of the files and the live objects gives the result that was shown.
+ */
+
+import { formatObjectKey } from "../../../shared/ownership/words.ts";
+import type { Intent } from "../../checks/resolutions/public.ts";
+import { intents } from "../../checks/resolutions/public.ts";
+import type { ResolutionRequest } from "../../unit/types/public.ts";
+import type { CheckOptions } from "../arguments.ts";
+import { defaultCheckOptions } from "../arguments.ts";
+import { chooseExitCode, failWith } from "../exitCode.ts";
+import { colorFlags, createOutputFlags } from "../flagGroups.ts";
+import type { CliCommand } from "../flags.ts";
+import { combineFlags, UsageError } from "../flags.ts";
+import type { CliEnvironment, PlanRun } from "../model.ts";
+import { exitCodes } from "../model.ts";
+import { planInputs } from "../planInputs.ts";
+import { printLine, printSafeJson, shouldUseColor } from "../printable.ts";
+import type { DisputedField, FieldChoice } from "../resolve/choices.ts";
+import { findChosenIntent, identifyField, namesField, parseChoice } from "../resolve/choices.ts";
+import { buildResultJson, combineResult, printCombinedResult } from "../resolve/combinedResult.ts";
+import { askForChoices, askForConfirmation } from "../resolve/questions.ts";
+import { resolveInputFlags } from "../resolve/recipeSteps.ts";
+import { changedMessage, hasFilesToWrite, printNextSteps, writeIfUnchanged } from "../resolve/writeResult.ts";
+
+interface ResolveOptions extends CheckOptions {
+  readonly choices: readonly FieldChoice[];
+  readonly takesRecommendations: boolean;
+  readonly writesFiles: boolean;
+}
+
+const sharedFlags = combineFlags(resolveInputFlags, createOutputFlags("text", "json"), colorFlags);
+
+export const resolveCommand: CliCommand<ResolveOptions> = {
+  name: "resolve",
+  summary: "Choose what becomes of each contested field, and get the apply through",
+  usage: "(-f PATH | -k FOLDER | --helm CHART) [--yes] [--choose PATH=INTENT] [--write] [flags]",
+  examples: {
+    "Answer one question per field": "-k overlays/prod",
+    "Show the recommended edits as a diff": "-f deploy/ --yes",
+    "Also decide two fields, and write": "-f deploy/ --yes --choose image=keep-mine --choose replicas=leave --write",
+  },
+  notes: [
+    `Intents: ${intents.join(", ")}.`,
+    "Exit codes: 0 resolved, 1 a choice is open or the apply still fails, 2 bad usage or input, 3 no answer or no permission,",
+    "74 nothing was written: something has changed since it was read, or a file could not be written.",
+  ].join("\n"),
+  flags: [
+    ...sharedFlags.flags,
+    { name: "yes", short: "y", description: "take the recommended resolutions, and ask nothing" },
+    { name: "choose", value: "PATH=INTENT", description: "decide the fields at a path, which KIND/NAME: may precede (repeatable)" },
+    { name: "write", description: "change the files without asking; otherwise only the diff is printed" },
+  ],
+  read(parsedFlags) {
+    const options = sharedFlags.read(parsedFlags);
+    const writesFiles = parsedFlags.getBoolean("write");
+    if (writesFiles && options.inputs.includes("-")) throw new UsageError("--write cannot change stdin: save it to a file first");
+    const choices = parsedFlags.list("choose").map(parseChoice);
+    return { ...defaultCheckOptions, ...options, choices, takesRecommendations: parsedFlags.getBoolean("yes"), writesFiles };
+  },
+  run: runResolve,
+};
+
+async function runResolve(options: ResolveOptions, environment: CliEnvironment): Promise<number> {
+  const { choices, takesRecommendations, output } = options;
+  const ask = output === "text" && !takesRecommendations && !options.inputs.includes("-") ? environment.ask : undefined;
+  let answers: ReadonlyMap<string, Intent> = new Map();
+  const choose: ResolutionRequest["choose"] = (finding) =>
+    findChosenIntent(choices, finding) ?? answers.get(identifyField(finding)) ?? (takesRecommendations ? "recommended" : undefined);
+  // The notes about the inputs are the same in every plan, so only the first prints them.
+  const planAgain = (tries: ResolutionRequest["tries"]): Promise<PlanRun | undefined> =>
+    planInputs(options, { ...environment, stderr: () => undefined }, { resolutions: { tries, choose } });
+
+  let run = await planInputs(options, environment, { resolutions: { tries: "all", choose } });
+  if (run === undefined) return exitCodes.usage;
+  const readExitCode = chooseExitCode(run, options, false);
+  if (readExitCode !== exitCodes.clean)
+    return failWith(environment, "nothing was resolved: some inputs or live objects could not be read", readExitCode);
+  let result = combineResult(run);
+  const choiceProblem = findChoiceProblem(choices, result.fields);
+  if (choiceProblem !== undefined) return failWith(environment, choiceProblem);
+
+  const questions = result.openFields.filter(({ dispute }) => dispute.resolutions.length > 0);
+  if (ask !== undefined && questions.length > 0) {
+    const answered = await askForChoices(run, questions, ask, environment.stdout);
+    if (answered === undefined) return failWith(environment, "nothing was written: you quit", exitCodes.findings);
+    answers = answered;
+    const askedFields = result.fields;
+    run = await planAgain("all");
+    if (run === undefined) return failWith(environment, changedMessage, exitCodes.unwritten);
+    result = combineResult(run);
+    if (!areSameFields(askedFields, result.fields)) return failWith(environment, changedMessage, exitCodes.unwritten);
+    environment.stdout("\n");
+  }
+
+  const resultText = output === "text" ? printCombinedResult(run, result, shouldUseColor(options, environment)) : "";
+  const asksToWrite = ask !== undefined && !options.writesFiles && hasFilesToWrite(result.preview);
+  if (asksToWrite) environment.stdout(resultText);
+  const writes = asksToWrite
+    ? await askForConfirmation("Write these changes?", ask)
+    : options.writesFiles && hasFilesToWrite(result.preview);
+  // Files are written before the rest is printed, since a closed pipe ends the process.
+  const written = writes ? await writeIfUnchanged(run, result, await planAgain("needed"), environment) : undefined;
+  if (written !== undefined && "problems" in written) {
+    for (const problem of written.problems) printLine(environment.stderr, `error: ${problem}`);
+    return exitCodes.unwritten;
+  }
+  if (output === "json") environment.stdout(`${printSafeJson(buildResultJson(run, result, written?.files ?? []))}\n`);
+  else environment.stdout((asksToWrite ? "" : resultText) + printNextSteps(run, result, written));
+  const isResolved = result.openFields.length + result.otherErrorCount === 0 && result.problem === undefined;
+  return isResolved ? exitCodes.clean : exitCodes.findings;
+}
+
+function findChoiceProblem(choices: readonly FieldChoice[], fields: readonly DisputedField[]): string | undefined {
+  const unmatched = choices.find((choice) => !fields.some(({ finding }) => namesField(choice, finding)));
+  if (unmatched !== undefined) return `no contested field is named ${unmatched.text}: run resolve without --choose to list them`;
+  for (const { finding, dispute } of fields) {
+    const intent = findChosenIntent(choices, finding);
+    if (intent === undefined || dispute.chosen === intent) continue;
+    const reason = dispute.failures.get(intent);
+    const offered = dispute.resolutions.map((resolution) => resolution.intent);
+    const alternatives = offered.length === 0 ? "" : `. Choose one of ${offered.join(", ")}`;
+    return `${intent} is not possible for ${dispute.subject} of ${formatObjectKey(finding.object)}${reason ? `: ${reason}` : ""}${alternatives}`;
+  }
+  return undefined;
+}
+
+function areSameFields(before: readonly DisputedField[], after: readonly DisputedField[]): boolean {
+  const describe = (fields: readonly DisputedField[]): string => JSON.stringify(fields.map(({ id, dispute }) => [id, dispute.fingerprint]));
+  return describe(before) === describe(after);
+}

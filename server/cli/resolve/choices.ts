@@ -1,0 +1,62 @@
+/** Names the disputed fields of a run, and matches `--choose PATH=INTENT` against them. */
+
+import { printPath } from "../../../shared/fieldpath/printPath.ts";
+import type { ObjectKey } from "../../../shared/manifest/model.ts";
+import type { Finding } from "../../../shared/ownership/finding.ts";
+import { isPathNamed } from "../../checks/fixes/public.ts";
+import type { Intent } from "../../checks/resolutions/public.ts";
+import { intents } from "../../checks/resolutions/public.ts";
+import type { DisputeReport, ObjectFinding, Plan, PlanFinding } from "../../unit/types/public.ts";
+import { requireChoice, UsageError } from "../flags.ts";
+
+type NamedFinding = Pick<Finding, "path" | "fields"> & { readonly object: ObjectKey };
+
+/** A finding with the report of its dispute. */
+export interface DisputedField {
+  readonly id: string;
+  readonly plan: Plan;
+  readonly finding: ObjectFinding<PlanFinding>;
+  readonly dispute: DisputeReport;
+}
+
+export function listDisputedFields(plans: readonly Plan[]): readonly DisputedField[] {
+  return plans.flatMap((plan) =>
+    plan.objects
+      .flatMap(({ findings }) => findings)
+      .flatMap((finding) => (finding.dispute ? { id: identifyField(finding), plan, finding, dispute: finding.dispute } : [])),
+  );
+}
+
+/** Such as `Deployment/shop/web:.spec.replicas`. */
+export function identifyField({ object, path }: NamedFinding): string {
+  return `${listObjectNames(object)[0]}:${printPath(path)}`;
+}
+
+function listObjectNames({ kind, namespace, name }: ObjectKey): readonly string[] {
+  return namespace === undefined ? [`${kind}/${name}`] : [`${kind}/${namespace}/${name}`, `${kind}/${name}`];
+}
+
+export interface FieldChoice {
+  /** A field path, which `KIND/NAME:` may precede. */
+  readonly text: string;
+  readonly intent: Intent;
+}
+
+/** A path may have `=` in it, and an intent has none. */
+export function parseChoice(argument: string): FieldChoice {
+  const separator = argument.lastIndexOf("=");
+  if (separator < 1) throw new UsageError(`invalid value "${argument}" for --choose: write PATH=INTENT, such as replicas=leave`);
+  return { text: argument.slice(0, separator), intent: requireChoice("the intent of --choose", argument.slice(separator + 1), intents) };
+}
+
+/** Whether the text is the whole path of one of the finding's fields, or its end. Items may be written as `[name="app"]` or `[app]`. */
+export function namesField({ text }: Pick<FieldChoice, "text">, finding: NamedFinding): boolean {
+  const objectName = listObjectNames(finding.object).find((name) => text.toLowerCase().startsWith(`${name.toLowerCase()}:`));
+  const pathText = objectName === undefined ? text : text.slice(objectName.length + 1);
+  return (finding.fields ?? [finding.path]).some((path) => isPathNamed(pathText, path));
+}
+
+/** The last choice that names the field wins. */
+export function findChosenIntent(choices: readonly FieldChoice[], finding: NamedFinding): Intent | undefined {
+  return choices.findLast((choice) => namesField(choice, finding))?.intent;
+}

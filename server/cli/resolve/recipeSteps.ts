@@ -1,0 +1,132 @@
+/** The numbered steps with which a failing `check` ends. */
+
+import { composeCommandLine } from "../../../shared/ownership/text/kubectlCommands.ts";
+import { capitalize, formatCount, formatList, pluralize } from "../../../shared/ownership/words.ts";
+import { disputeCodes } from "../../checks/resolutions/public.ts";
+import { listFindings } from "../../unit/plan/public.ts";
+import type { Plan, Preview, ResolutionRequest } from "../../unit/types/public.ts";
+import type { CheckOptions } from "../arguments.ts";
+import { applyMethodFlags, clusterFlags, inputFlags, managerFlags } from "../flagGroups.ts";
+import type { FlagGroup } from "../flags.ts";
+import { combineFlags, type ParsedFlags } from "../flags.ts";
+import type { PlanRun } from "../model.ts";
+import { sanitizeLine } from "../printable.ts";
+import type { DisputedField } from "./choices.ts";
+import { listDisputedFields } from "./choices.ts";
+import { describeOptionStep } from "./resolutionText.ts";
+
+/** `check` tries this many disputed fields, so that a run with hundreds stays quick. `resolve` tries all. */
+export const maxTriedDisputes = 25;
+
+/** Asks for the resolutions that `check` reports, and for the recommended ones of its conflicts as the recipe. */
+export function createCheckRequest(tries: ResolutionRequest["tries"]): ResolutionRequest {
+  const countsByUnit = new Map<string, number>();
+  return {
+    tries,
+    choose: ({ severity }) => (severity === "error" ? "recommended" : undefined),
+    admits(unitId, disputeCount) {
+      // A unit may be planned again for its commit.
+      countsByUnit.set(unitId, disputeCount);
+      return [...countsByUnit.values()].reduce((sum, count) => sum + count, 0) <= maxTriedDisputes;
+    },
+  };
+}
+
+/** Whether every disputed field was tried. Which units are tried otherwise depends on their timing, so no report uses those. */
+export function areAllDisputesTried(plans: readonly Plan[]): boolean {
+  return listFindings(plans).filter(({ code }) => disputeCodes.includes(code)).length <= maxTriedDisputes;
+}
+
+/** Empty unless a conflict with another manager fails an apply. `resolveCommand` is undefined if the inputs cannot be repeated. */
+export function printRecipeSteps({ plans, getFileName }: PlanRun, resolveCommand: string | undefined): string {
+  const errors = listFindings(plans).filter(({ severity }) => severity === "error");
+  const fields = listDisputedFields(plans).filter(({ finding }) => finding.severity === "error");
+  const isTried = areAllDisputesTried(plans);
+  const conflictCount = isTried ? fields.length : errors.filter(({ code }) => disputeCodes.includes(code)).length;
+  if (conflictCount === 0) return "";
+  const otherErrorCount = errors.length - conflictCount;
+  const steps = [
+    ...(otherErrorCount > 0 ? [`Correct the ${otherErrorCount === 1 ? "other error" : `${otherErrorCount} other errors`} above`] : []),
+    ...(isTried ? listSteps(fields, getFileName) : [`Choose for ${formatCount(conflictCount, "conflict")}, or take the recommendations`]),
+  ];
+  const unitCount = new Set(fields.map(({ plan }) => plan)).size;
+  const lines = [
+    `To get ${unitCount > 1 ? "these applies" : "this apply"} through:`,
+    ...steps.map((step, index) => `  ${index + 1}. ${step}`),
+    resolveCommand === undefined
+      ? 'Run "kubectl ownership resolve" with the same inputs to go through these steps.'
+      : `Run "${resolveCommand}" to go through these steps.`,
+  ];
+  return `\n${lines.map(sanitizeLine).join("\n")}\n`;
+}
+
+function listSteps(fields: readonly DisputedField[], getFileName: PlanRun["getFileName"]): readonly string[] {
+  const recipes = [...new Set(fields.map(({ plan }) => plan.recipe))].filter((recipe) => recipe?.kind === "tried");
+  const openFields = fields.filter(({ dispute, plan }) => dispute.chosen === undefined || plan.recipe?.kind !== "tried");
+  const choices = openFields.filter(({ dispute }) => dispute.resolutions.length > 0);
+  const stuckFields = openFields.filter((field) => !choices.includes(field));
+  const nameFields = (selected: readonly DisputedField[]): string =>
+    formatList(
+      selected.map(({ dispute }) => dispute.subject),
+      4,
+    );
+  const editTexts = [...new Set(recipes.flatMap((recipe) => recipe.editTexts))];
+  const fileNames = [...new Set(recipes.flatMap(({ files }) => files.map(({ path }) => getFileName(path))))];
+  const purposes = [...new Set(recipes.flatMap(({ commands }) => commands.map(({ purpose }) => purpose)))];
+  const steps: string[] = [];
+  if (editTexts.length > 0) steps.push(`Edit ${formatList(fileNames)}: ${formatList(editTexts, 5)}`);
+  if (purposes.length > 0)
+    steps.push(
+      `Run the ${pluralize(recipes.flatMap(({ commands }) => commands).length, "command", "commands")} to ${formatList(purposes)}`,
+    );
+  if (stuckFields.length > 0) steps.push(`Follow the help above for ${nameFields(stuckFields)}`);
+  if (choices.length > 0) steps.push(`Choose for ${nameFields(choices)}`);
+  return [...steps, describeApply(recipes, choices)];
+}
+
+function describeApply(recipes: readonly Preview[], choices: readonly DisputedField[]): string {
+  const listOptionSteps = (previews: readonly Preview[]): readonly string[] => [
+    ...new Set(previews.flatMap(({ options }) => options.map(describeOptionStep))),
+  ];
+  const restartsPods = (previews: readonly Preview[]): boolean =>
+    previews.some(({ effects }) => effects.some(({ consequences }) => consequences.some(({ category }) => category === "restart")));
+  const resolutions = choices.flatMap(({ dispute }) => dispute.resolutions);
+  const optionSteps = listOptionSteps(recipes);
+  const [possibleStep] = listOptionSteps(resolutions.filter(({ options }) => options.every(({ isPermanent }) => !isPermanent)));
+  const apply =
+    optionSteps.length > 0
+      ? capitalize(optionSteps.join(", and "))
+      : possibleStep
+        ? `Apply. If you keep a value of yours, ${possibleStep}`
+        : "Apply";
+  if (restartsPods(recipes)) return `${apply}. That restarts pods`;
+  return restartsPods(resolutions) ? `${apply}. Some choices restart pods` : apply;
+}
+
+/** The flags whose values are safe to print again. Any other, such as `--set`, may hold a secret. */
+const repeatableFlags: readonly string[] = [
+  ...["filename", "recursive", "kustomize", "helm", "release", "values", "version", "helmfile", "namespace", "context", "kubeconfig"],
+  ...["use-file-context", "live", "crds", "field-manager", "server-side", "force-conflicts", "apply-with", "released", "read-release"],
+];
+
+/** The `resolve` command with the inputs of this command line; undefined if they cannot be repeated. */
+export function composeResolveCommand(parsedFlags: ParsedFlags): string | undefined {
+  const givenFlags = resolveInputFlags.flags.filter(({ name }) => parsedFlags.list(name).length > 0);
+  const words = givenFlags.flatMap(({ name, short, value }) => {
+    const flag = short === undefined ? `--${name}` : `-${short}`;
+    if (value !== undefined) return parsedFlags.list(name).flatMap((text) => [flag, text]);
+    return parsedFlags.getBoolean(name) ? flag : `--${name}=false`;
+  });
+  const allWords = [...words, ...parsedFlags.positionals];
+  // The address of a chart may hold a login.
+  const isRepeatable =
+    givenFlags.every(({ name }) => repeatableFlags.includes(name)) && !allWords.some((word) => word === "-" || word.includes("://"));
+  return isRepeatable ? composeCommandLine(["kubectl", "ownership", "resolve", ...allWords]) : undefined;
+}
+
+export const resolveInputFlags: FlagGroup<Omit<CheckOptions, "output" | "color" | "verify" | "strict">> = combineFlags(
+  inputFlags,
+  clusterFlags,
+  managerFlags,
+  applyMethodFlags,
+);

@@ -1,0 +1,110 @@
+/** Resolutions as JSON, complete enough for a program to carry them out. Invariant: no value of a Secret is in it. */
+
+import { type Change, diffLines, diffWordsWithSpace } from "diff";
+import { lastAppliedPath } from "../../../shared/apply/lastApplied.ts";
+import { printJson } from "../../../shared/fieldpath/json.ts";
+import { equalPaths } from "../../../shared/fieldpath/pathElement.ts";
+import { printPath } from "../../../shared/fieldpath/printPath.ts";
+import type { Value } from "../../../shared/fieldpath/value.ts";
+import { someString } from "../../../shared/fieldpath/value.ts";
+import { applyEdits } from "../../../shared/manifest/applyEdits.ts";
+import type { Position } from "../../../shared/manifest/lineIndex.ts";
+import { createLineIndex } from "../../../shared/manifest/lineIndex.ts";
+import type { ObjectKey, TextEdit } from "../../../shared/manifest/model.ts";
+import { shiftEdits } from "../../../shared/manifest/model.ts";
+import { describeMaskTokens } from "../../../shared/ownership/secrets.ts";
+import { capitalize } from "../../../shared/ownership/words.ts";
+import type { Consequence } from "../../checks/resolutions/public.ts";
+import type { FileEdits, Preview, Resolution } from "../../unit/types/public.ts";
+import { toOneBased } from "../reports/annotations.ts";
+import { composeResolutionTitle, describeOptionStep } from "./resolutionText.ts";
+
+export interface JsonPreview {
+  readonly steps: readonly JsonStep[];
+  readonly consequences: readonly JsonConsequence[];
+}
+
+export interface JsonResolution extends JsonPreview, Pick<Resolution, "intent" | "nextApply" | "laterEdit" | "otherConflicts"> {
+  readonly title: string;
+  readonly recommended: boolean;
+}
+
+export type JsonStep = { readonly description: string } & (
+  | { readonly kind: "edit"; readonly file: string; readonly edits: readonly JsonEdit[] }
+  | { readonly kind: "command"; readonly command: string }
+  | { readonly kind: "option"; readonly arguments: readonly string[]; readonly isPermanent?: true }
+);
+
+/** Lines and columns are 1-based, and refer to the file before all edits. */
+interface JsonEdit {
+  readonly range: { readonly start: Position; readonly end: Position };
+  readonly newText: string;
+}
+
+export interface JsonConsequence extends Pick<Consequence, "category" | "text"> {
+  readonly object: ObjectKey;
+  /** Absent for a derived effect, such as a restart. */
+  readonly path?: string;
+  readonly before?: unknown;
+  readonly after?: unknown;
+}
+
+type FileNamer = (file: string) => string;
+
+export function toJsonResolution(resolution: Resolution, getFileName: FileNamer): JsonResolution {
+  const { intent, isRecommended, nextApply, laterEdit, otherConflicts } = resolution;
+  const title = composeResolutionTitle(resolution);
+  return { intent, title, recommended: isRecommended, ...toJsonPreview(resolution, getFileName), nextApply, laterEdit, otherConflicts };
+}
+
+export function toJsonPreview({ files, editTexts, commands, options, effects }: Preview, getFileName: FileNamer): JsonPreview {
+  const description = capitalize(editTexts.join(", and "));
+  return {
+    steps: [
+      ...files.map((file): JsonStep => ({ kind: "edit", description, file: getFileName(file.path), edits: listSmallestEdits(file) })),
+      ...commands.map(({ purpose, line }): JsonStep => ({ kind: "command", description: capitalize(purpose), command: line })),
+      ...options.map(
+        (option): JsonStep => ({
+          kind: "option",
+          description: capitalize(describeOptionStep(option)),
+          arguments: option.arguments,
+          ...(option.isPermanent && { isPermanent: true }),
+        }),
+      ),
+    ],
+    consequences: effects.flatMap(({ object, consequences }) => consequences.map((consequence) => toJsonConsequence(object, consequence))),
+  };
+}
+
+/** One edit that spans all changes would repeat the text between them, which may be secret. */
+function listSmallestEdits({ text, edits }: FileEdits): readonly JsonEdit[] {
+  const lines = createLineIndex(text);
+  const toPosition = (offset: number): Position => toOneBased(lines.positionAt(offset));
+  return diffAsEdits(text, applyEdits(text, edits), diffLines)
+    .flatMap(({ range, newText }) => shiftEdits(diffAsEdits(text.slice(range.start, range.end), newText, diffWordsWithSpace), range.start))
+    .map(({ range, newText }) => ({ range: { start: toPosition(range.start), end: toPosition(range.end) }, newText }));
+}
+
+function diffAsEdits(before: string, after: string, diff: (before: string, after: string) => readonly Change[]): readonly TextEdit[] {
+  const edits: TextEdit[] = [];
+  let offset = 0;
+  for (const { value, added, removed } of diff(before, after)) {
+    const end = added ? offset : offset + value.length;
+    if (added || removed) {
+      const previous = edits.at(-1)?.range.end === offset ? edits.pop() : undefined;
+      edits.push({ range: { start: previous?.range.start ?? offset, end }, newText: (previous?.newText ?? "") + (added ? value : "") });
+    }
+    offset = end;
+  }
+  return edits;
+}
+
+export function toJsonConsequence(object: ObjectKey, { category, path, change, text }: Consequence): JsonConsequence {
+  const { apiVersion, kind, namespace, name } = object;
+  const summary = { category, object: { apiVersion, kind, namespace, name }, text };
+  if (change === undefined) return summary;
+  const isHidden = (value: Value): boolean =>
+    equalPaths(path, lastAppliedPath) || someString(value, (part) => describeMaskTokens(part, () => "") !== part);
+  const toJson = (value: Value | undefined): unknown => (value === undefined || isHidden(value) ? undefined : JSON.parse(printJson(value)));
+  return { ...summary, path: printPath(path), before: toJson(change.before), after: toJson(change.after) };
+}

@@ -1,0 +1,99 @@
+/** Writes the edits and the patch files of the chosen resolutions, and says what is left to do. */
+
+import type { AdvisedCommand } from "../../../shared/ownership/finding.ts";
+import { capitalize, formatCount, formatList, pluralize } from "../../../shared/ownership/words.ts";
+import type { PastableCommand } from "../../commit/migrate/public.ts";
+import { writeCommandFiles } from "../../commit/migrate/public.ts";
+import { countActions } from "../../unit/plan/public.ts";
+import type { Preview } from "../../unit/types/public.ts";
+import type { CliEnvironment, PlanRun } from "../model.ts";
+import { sanitizeLine } from "../printable.ts";
+import { writeRewrites } from "../rewrites.ts";
+import type { CombinedResult } from "./combinedResult.ts";
+import { combineResult, takeFingerprint } from "./combinedResult.ts";
+import { describeOptionStep } from "./resolutionText.ts";
+
+export const changedMessage = "nothing was written: a file or a live object has changed since it was read. Run the command again";
+
+export interface WrittenResult {
+  readonly files: readonly string[];
+  readonly commands: readonly PastableCommand[];
+}
+
+export function hasFilesToWrite({ files, commands }: Preview): boolean {
+  return files.length > 0 || commands.some(needsPatchFile);
+}
+
+function needsPatchFile({ effect }: AdvisedCommand): boolean {
+  return effect.kind === "jsonPatch";
+}
+
+/** `freshRun` is a plan of the same choices that was made after the result was shown. */
+export async function writeIfUnchanged(
+  { getFileName }: PlanRun,
+  result: CombinedResult,
+  freshRun: PlanRun | undefined,
+  { cwd }: CliEnvironment,
+): Promise<WrittenResult | { readonly problems: readonly string[] }> {
+  const freshResult = freshRun && combineResult(freshRun);
+  if (freshResult === undefined || takeFingerprint(freshResult) !== takeFingerprint(result)) return { problems: [changedMessage] };
+  // A patch file changes nothing by itself, so it is written first.
+  const patches = await writeCommandFiles(freshResult.preview.commands, cwd);
+  if ("problem" in patches) return { problems: [`no file was changed: ${patches.problem}`] };
+  const { files } = result.preview;
+  const problems = await writeRewrites(files.map(({ path, text, edits }) => ({ file: path, text, edits })));
+  if (problems.length === 0) return { files: files.map(({ path }) => path), commands: patches.commands };
+  return { problems: [...problems.map(({ file, problem }) => `cannot write ${getFileName(file)}: ${problem}`), "no file was changed"] };
+}
+
+export function printNextSteps(run: PlanRun, result: CombinedResult, written: WrittenResult | undefined): string {
+  const { fields, openFields, preview, problem, otherErrorCount } = result;
+  const steps = listRemainingSteps(result, written);
+  const lines: string[] = [];
+  if (written !== undefined && written.files.length > 0) lines.push(`Changed ${formatList(written.files.map(run.getFileName), 5)}`);
+  if (problem !== undefined) lines.push(`These choices do not work together: ${problem}`);
+  else if (fields.length === 0) lines.push(`Nothing to resolve${describeCoverage(run)}`);
+  else lines.push("Next:", ...steps.map((step, index) => `  ${index + 1}. ${step}`));
+  if (fields.length === 0 && otherErrorCount > 0)
+    lines.push(`The apply still has ${formatCount(otherErrorCount, "error")}: see kubectl ownership check`);
+  if (fields.length > 0 && openFields.length === 0 && problem === undefined && otherErrorCount === 0)
+    lines.push(result.succeeds ? "The apply will then succeed" : `Whether the apply then succeeds is not known${describeCoverage(run)}`);
+  const undoLines = written?.commands.flatMap(({ undoLine }) => undoLine ?? []) ?? [];
+  if (undoLines.length > 0)
+    lines.push(
+      `To undo the ${pluralize(preview.commands.length, "command", "commands")} before the apply:`,
+      ...undoLines.map((line) => `  ${line}`),
+    );
+  return `${lines.map(sanitizeLine).join("\n")}\n`;
+}
+
+function describeCoverage({ plans }: PlanRun): string {
+  const { notChecked } = countActions(plans);
+  return notChecked === 0 ? "" : ` (${notChecked} not checked)`;
+}
+
+function listRemainingSteps(
+  { openFields, preview, otherErrorCount }: CombinedResult,
+  written: WrittenResult | undefined,
+): readonly string[] {
+  const steps: string[] = [];
+  const recommendedCount = openFields.filter(({ dispute }) => dispute.resolutions.some(({ isRecommended }) => isRecommended)).length;
+  if (openFields.length > 0)
+    steps.push(
+      `Choose for ${formatCount(openFields.length, "open field")}${recommendedCount > 0 ? `. --yes takes the recommendation for ${recommendedCount}` : ""}`,
+    );
+  if (written === undefined && hasFilesToWrite(preview))
+    steps.push(
+      `Add --write to ${preview.files.length > 0 ? `change ${formatCount(preview.files.length, "file")}` : "write the patch files"}`,
+    );
+  if (otherErrorCount > 0) steps.push(`Correct ${formatCount(otherErrorCount, "other error")}: see kubectl ownership check`);
+  for (const [index, command] of preview.commands.entries()) {
+    const line = written?.commands[index]?.line ?? (needsPatchFile(command) ? undefined : command.line);
+    const place = command.lacksContext ? " against its cluster" : "";
+    steps.push(
+      line === undefined ? `To ${command.purpose}, run the command that --write prints` : `To ${command.purpose}, run${place}: ${line}`,
+    );
+  }
+  if (openFields.some(({ dispute }) => dispute.kind === "conflict")) return steps;
+  return [...steps, capitalize(preview.options.map(describeOptionStep).join(", and ") || "apply as usual")];
+}

@@ -1,0 +1,97 @@
+/** Finds what edits that are not written yet make of a unit's objects. */
+
+import { groupBy } from "../../../../shared/fieldpath/collections.ts";
+import { equalValues } from "../../../../shared/fieldpath/compare.ts";
+import { printPath } from "../../../../shared/fieldpath/printPath.ts";
+import { splitDocuments } from "../../../../shared/manifest/documents.ts";
+import type { ObjectKey } from "../../../../shared/manifest/model.ts";
+import { listIgnoredPaths } from "../../../../shared/ownership/fields/ignoredFields.ts";
+import type { Snapshot } from "../../../../shared/ownership/snapshot.ts";
+import type { Consequence, SimulationFailure } from "../../../checks/resolutions/public.ts";
+import { listObjects } from "../../analysis/fileObjects.ts";
+import type { TextsByPath } from "../../builds/fixes/leave/candidate.ts";
+import type { LocatedObject } from "../../openFiles/openFile.ts";
+import { getPlanFileName } from "../../plan/fragment.ts";
+import type { ObjectEffects } from "../../types/resolutions.ts";
+import type { FileEdits } from "../../types/unowned.ts";
+import type { FixScope } from "../leaveFields.ts";
+import { listEditedTexts, renderScope, simulateEditedFile } from "../unowned/editedTexts.ts";
+import { fetchPendingLiveObjects } from "../unowned/liveReads.ts";
+import type { UnitObject } from "./unitObjects.ts";
+import { getSnapshot } from "./unitObjects.ts";
+
+export interface EditedObjects {
+  /** The objects that the edits reach. `renamed`: a generated name has changed with the content. */
+  readonly snapshots: ReadonlyMap<UnitObject, Snapshot | "renamed">;
+  /** The objects that only the edited unit has. */
+  readonly created: readonly ObjectEffects[];
+}
+
+export async function readEditedObjects(
+  objects: readonly UnitObject[],
+  files: readonly FileEdits[],
+): Promise<EditedObjects | SimulationFailure> {
+  const snapshots = new Map<UnitObject, Snapshot | "renamed">();
+  const created: ObjectEffects[] = [];
+  const texts = listEditedTexts(files);
+  const objectsByScope = texts.size === 0 ? [] : [...groupBy(objects, ({ scope }) => scope)];
+  const plainPaths = new Set(objectsByScope.flatMap(([{ build, file }]) => (build === undefined ? getPlanFileName(file) : [])));
+  // Any other file is a source of the rendering, or declares the deployer, whose policy applies to plain manifests too.
+  const editsOtherFiles = [...texts.keys()].some((path) => !plainPaths.has(path));
+  for (const [scope, scopeObjects] of objectsByScope) {
+    const isRendered = editsOtherFiles && (scope.build !== undefined || scope.file.deployers.length > 0);
+    const edited = isRendered ? await readRenderedScope(scope, scopeObjects, texts) : readPlainScope(scope, scopeObjects, texts);
+    if (edited === undefined) return { failure: "the edited files could not be rendered" };
+    for (const [object, snapshot] of edited.snapshots) snapshots.set(object, snapshot);
+    created.push(...edited.created);
+  }
+  return { snapshots, created };
+}
+
+function readPlainScope({ context, file, build }: FixScope, objects: readonly UnitObject[], texts: TextsByPath): EditedObjects {
+  const text = build === undefined ? texts.get(getPlanFileName(file)) : undefined;
+  const snapshots = new Map<UnitObject, Snapshot>();
+  if (text === undefined) return { snapshots, created: [] };
+  const unchangedTexts = new Set(splitDocuments(text).map((document) => document.text));
+  const findEdited = simulateEditedFile(context.analysis, file, text);
+  for (const object of objects.filter(({ located }) => !unchangedTexts.has(located.yamlDocument.text))) {
+    const snapshot = findEdited(object.located)?.snapshot;
+    if (snapshot !== undefined) snapshots.set(object, snapshot);
+  }
+  return { snapshots, created: [] };
+}
+
+async function readRenderedScope(scope: FixScope, objects: readonly UnitObject[], texts: TextsByPath): Promise<EditedObjects | undefined> {
+  const { analysis, builds } = scope.context;
+  const unit = await renderScope(scope, texts);
+  if (unit === undefined || unit.rendering.refusal !== undefined) return undefined;
+  return builds.withTemporaryBuild(unit, undefined, async ({ file }) => {
+    await fetchPendingLiveObjects(scope.context, file);
+    const unmatched = new Set(listObjects(analysis, file));
+    const snapshots = new Map<UnitObject, Snapshot | "renamed">();
+    for (const object of objects) {
+      const counterpart = takeCounterpart(unmatched, object.planned.object);
+      const before = getSnapshot(object);
+      const after = counterpart && analysis.getSnapshot(counterpart);
+      if (counterpart === undefined) snapshots.set(object, "renamed");
+      else if (before !== undefined && after !== undefined && !isAppliedAlike(before, after)) snapshots.set(object, after);
+    }
+    const newObjects = [...unmatched].filter((located) => analysis.getSnapshot(located)?.live.state === "absent");
+    return { snapshots, created: newObjects.map(({ summary }) => ({ object: summary.key, consequences: [creation] })) };
+  });
+}
+
+const creation: Consequence = { category: "value", path: [], text: "creates the object" };
+
+/** A plain manifest may lack the namespace that its deployer's rendering has. */
+function takeCounterpart(candidates: Set<LocatedObject>, { kind, name, namespace }: ObjectKey): LocatedObject | undefined {
+  const namesakes = [...candidates].filter(({ summary: { key } }) => key.kind === kind && key.name === name);
+  const counterpart = namesakes.find(({ summary: { key } }) => key.namespace === namespace) ?? namesakes[0];
+  if (counterpart !== undefined) candidates.delete(counterpart);
+  return counterpart;
+}
+
+function isAppliedAlike(before: Snapshot, after: Snapshot): boolean {
+  const printIgnoredPaths = (snapshot: Snapshot): string => listIgnoredPaths(snapshot).map(printPath).join();
+  return equalValues(before.object.value, after.object.value) && printIgnoredPaths(before) === printIgnoredPaths(after);
+}

@@ -1,0 +1,149 @@
+/**
+ * Tries one resolution, or all chosen ones of an apply together: writes their edits, renders the unit from them, and simulates the apply.
+ * Invariant: the effects cover every object that an edit, a command or an option reaches, and not only the disputed ones.
+ */
+
+import { groupBy } from "../../../../shared/fieldpath/collections.ts";
+import type { FieldPath } from "../../../../shared/fieldpath/pathElement.ts";
+import { hasAtOrBelow } from "../../../../shared/fieldpath/set.ts";
+import { listScalarTexts, stringAt } from "../../../../shared/fieldpath/value.ts";
+import { isCurrentEntry } from "../../../../shared/ownership/fields/leftovers.ts";
+import type { AdvisedCommand } from "../../../../shared/ownership/finding.ts";
+import { getFinalApplyOutcome } from "../../../../shared/ownership/outcome.ts";
+import type { Snapshot } from "../../../../shared/ownership/snapshot.ts";
+import { getUpToDateLiveObject } from "../../../../shared/ownership/snapshot.ts";
+import { formatObjectKey } from "../../../../shared/ownership/words.ts";
+import { causesNewFailure } from "../../../checks/fixes/public.ts";
+import type { ApplyOption, Outcome, SimulationFailure } from "../../../checks/resolutions/public.ts";
+import {
+  describeOption,
+  listConsequences,
+  planCommands,
+  predictResolvedState,
+  setConflictsAside,
+  simulateResolution,
+  withSteps,
+} from "../../../checks/resolutions/public.ts";
+import { findCommandHarm } from "../../../checks/rules/public.ts";
+import type { ObjectEffects, Preview } from "../../types/resolutions.ts";
+import type { EditedObjects } from "./editedObjects.ts";
+import { readEditedObjects } from "./editedObjects.ts";
+import type { Choice, UnitObject } from "./unitObjects.ts";
+import { getSnapshot } from "./unitObjects.ts";
+import type { WrittenChoice } from "./writeChoices.ts";
+import { writeChoices } from "./writeChoices.ts";
+
+export interface Trial {
+  readonly preview: Preview;
+  readonly choices: readonly TriedChoice[];
+  /** Whether the server is known to accept each object that was simulated. */
+  readonly isAccepted: boolean;
+  /** Whether it destroys something that another manager holds. */
+  readonly destroysOthersData: boolean;
+}
+
+export interface TriedChoice extends WrittenChoice, Pick<Outcome, "nextApply" | "laterEdit"> {}
+
+/** With `coversWholeApply`, the effects also have the objects that the apply changes in any case. */
+export async function tryChoices(
+  objects: readonly UnitObject[],
+  choices: readonly Choice[],
+  coversWholeApply: boolean,
+): Promise<Trial | SimulationFailure> {
+  const written = await writeChoices(choices);
+  if ("failure" in written) return written;
+  const edited = await readEditedObjects(objects, written.files);
+  if ("failure" in edited) return edited;
+  const options = [
+    ...new Map(written.choices.flatMap(({ proposal }) => proposal.options ?? []).map((option) => [option.kind, option])).values(),
+  ];
+  const choicesByObject = groupBy(written.choices, ({ object }) => object);
+  const isReached = (object: UnitObject): boolean => {
+    const { action } = object.planned;
+    if (choicesByObject.has(object) || edited.snapshots.has(object) || options.some(({ kind }) => kind !== "force")) return true;
+    return action === "fail" ? coversWholeApply || options.length > 0 : coversWholeApply && (action === "update" || action === "replace");
+  };
+  const results: ObjectTrial[] = [];
+  for (const object of objects.filter(isReached)) {
+    const result = tryObject(object, edited, choicesByObject.get(object) ?? [], options);
+    if (result !== undefined && "failure" in result) return result;
+    if (result !== undefined) results.push(result);
+  }
+  const snapshot = written.choices.find(({ proposal }) => proposal.options !== undefined)?.dispute.snapshot;
+  return {
+    preview: {
+      files: written.files,
+      editTexts: written.choices.flatMap(({ editText }) => editText ?? []),
+      publicTexts: written.choices.flatMap(listPublicTexts),
+      commands: results.flatMap(({ commands }) => commands),
+      options: snapshot === undefined ? [] : options.map((option) => describeOption(snapshot, option, options)),
+      effects: [...results.map(({ effects }) => effects), ...edited.created].filter(({ consequences }) => consequences.length > 0),
+    },
+    choices: results.flatMap((result) => result.choices),
+    isAccepted: results.every(({ isAccepted }) => isAccepted),
+    destroysOthersData: results.some(({ destroysOthersData }) => destroysOthersData),
+  };
+}
+
+interface ObjectTrial extends Pick<Trial, "choices" | "isAccepted" | "destroysOthersData"> {
+  readonly commands: readonly AdvisedCommand[];
+  readonly effects: ObjectEffects;
+}
+
+/** Undefined for an object that is not compared with a live one, such as a hook. */
+function tryObject(
+  object: UnitObject,
+  edited: EditedObjects,
+  choices: readonly WrittenChoice[],
+  options: readonly ApplyOption[],
+): ObjectTrial | SimulationFailure | undefined {
+  const snapshot = choices[0]?.dispute.snapshot ?? getSnapshot(object);
+  if (snapshot === undefined) return undefined;
+  const key = { ...object.planned.object, namespace: readNamespace(snapshot) ?? object.planned.object.namespace };
+  const editedSnapshot = edited.snapshots.get(object) ?? snapshot;
+  // A generated object gets another name with its content, so nothing contests the new one.
+  if (editedSnapshot === "renamed") {
+    const triedChoices = choices.map((choice): TriedChoice => ({ ...choice, nextApply: "holds", laterEdit: "arrives" }));
+    return { choices: triedChoices, commands: [], effects: { object: key, consequences: [] }, isAccepted: true, destroysOthersData: false };
+  }
+  const commands = planCommands(
+    snapshot,
+    choices.flatMap(({ proposal }) => proposal.liveChange ?? []),
+  );
+  const prepared = commands && withSteps(editedSnapshot, commands, options);
+  if (commands === undefined || prepared === undefined) return { failure: "no command was found that the API server accepts" };
+  const [harm] = commands.flatMap(({ effect }) => findCommandHarm(effect, snapshot) ?? []);
+  if (harm !== undefined) return { failure: `its command would ${harm}` };
+  const triedChoices: TriedChoice[] = [];
+  for (const choice of choices) {
+    const outcome = simulateResolution(choice.dispute, choice.proposal, prepared);
+    if ("failure" in outcome) return outcome;
+    triedChoices.push({ ...choice, nextApply: outcome.nextApply, laterEdit: outcome.laterEdit });
+  }
+  const applied = setConflictsAside(prepared);
+  if (choices.length === 0 && causesNewFailure(snapshot, applied)) return { failure: `the apply of ${formatObjectKey(key)} would fail` };
+  const objectAfter = predictResolvedState(applied)?.object;
+  const consequences = objectAfter === undefined ? [] : listConsequences(snapshot, objectAfter);
+  return {
+    choices: triedChoices,
+    commands,
+    effects: { object: key, consequences },
+    isAccepted: ["unchanged", "changes", "creates"].includes(getFinalApplyOutcome(prepared).verdict),
+    destroysOthersData: consequences.some(({ isDestructive, path }) => isDestructive && isHeldByOthers(snapshot, path)),
+  };
+}
+
+function readNamespace({ live }: Snapshot): string | undefined {
+  return stringAt(getUpToDateLiveObject(live), "metadata", "namespace");
+}
+
+/** What only this deployer holds changes with any apply of the file, and is no effect of a resolution. */
+function isHeldByOthers({ live, applier }: Snapshot, path: FieldPath): boolean {
+  const entries = live.state === "live" ? live.live.managedFields : [];
+  return entries.some((entry) => hasAtOrBelow(entry.fields, path) && !(applier.decided && isCurrentEntry(applier, entry)));
+}
+
+function listPublicTexts({ dispute: { snapshot, field }, proposal: { writes = [] } }: Choice): readonly string[] {
+  if (snapshot.object.kind === "Secret" || snapshot.object.hasMaskedValues) return [];
+  return [field.sent, ...writes.map(({ value }) => value)].flatMap(listScalarTexts);
+}

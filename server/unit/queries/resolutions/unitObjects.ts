@@ -1,0 +1,63 @@
+/** The objects of one apply with their disputes, across the files and the rendering that it sends. */
+
+import type { Snapshot } from "../../../../shared/ownership/snapshot.ts";
+import { isSimulated } from "../../../../shared/ownership/snapshot.ts";
+import type { Dispute, Proposal } from "../../../checks/resolutions/public.ts";
+import { disputeCodes, findDispute } from "../../../checks/resolutions/public.ts";
+import { getObjectId } from "../../../repository/deployers/public.ts";
+import { listObjects } from "../../analysis/fileObjects.ts";
+import type { LocatedObject } from "../../openFiles/openFile.ts";
+import type { ObjectFinding, PlanFinding } from "../../types/findings.ts";
+import type { PlannedObject } from "../../types/plan.ts";
+import type { FixScope } from "../leaveFields.ts";
+
+/** The planned objects of one plain file or rendering. The scope's file is the one that is applied. */
+export interface PlannedScope {
+  readonly scope: FixScope;
+  readonly objects: readonly PlannedObject[];
+}
+
+export interface UnitObject {
+  readonly scope: FixScope;
+  readonly located: LocatedObject;
+  readonly planned: PlannedObject;
+}
+
+export interface UnitDispute {
+  readonly object: UnitObject;
+  readonly finding: ObjectFinding<PlanFinding>;
+  readonly dispute: Dispute;
+}
+
+/** One proposal for one dispute. */
+export interface Choice extends UnitDispute {
+  readonly proposal: Proposal;
+}
+
+/** Leaves out the objects that the unit no longer sends. */
+export function listUnitObjects(scopes: readonly PlannedScope[]): readonly UnitObject[] {
+  return scopes.flatMap(({ scope, objects }) => {
+    const locatedById = new Map(
+      listObjects(scope.context.analysis, scope.file).map((located) => [getObjectId(located.summary.key), located]),
+    );
+    return objects.flatMap((planned) => {
+      const located = planned.removal === undefined ? locatedById.get(getObjectId(planned.object)) : undefined;
+      return located === undefined ? [] : { scope, located, planned };
+    });
+  });
+}
+
+export function getSnapshot({ scope, located }: UnitObject): Snapshot | undefined {
+  return scope.context.analysis.getSnapshot(located);
+}
+
+export function listDisputes(object: UnitObject): readonly UnitDispute[] {
+  const findings = object.planned.findings.filter(({ code }) => disputeCodes.includes(code));
+  const snapshot = findings.length === 0 ? undefined : getSnapshot(object);
+  // The managedFields of a simulated base are not those of any cluster.
+  if (snapshot === undefined || isSimulated(snapshot.live)) return [];
+  return findings.flatMap((finding) => {
+    const dispute = findDispute(snapshot, finding);
+    return dispute === undefined ? [] : { object, finding, dispute };
+  });
+}

@@ -1,0 +1,142 @@
+/**
+ * Turns the chosen proposals into edits of the user's files, each on the texts that the choices before it produced.
+ * Invariant: an edit of a rendered unit counts only once rendering has shown that it does what the proposal says.
+ */
+
+import type { FieldPath } from "../../../../shared/fieldpath/pathElement.ts";
+import { applyEdits } from "../../../../shared/manifest/applyEdits.ts";
+import { dropFields } from "../../../../shared/manifest/dropFields.ts";
+import type { TextEdit } from "../../../../shared/manifest/model.ts";
+import { shiftEdits } from "../../../../shared/manifest/model.ts";
+import type { Snapshot } from "../../../../shared/ownership/snapshot.ts";
+import { formatFieldPaths } from "../../../../shared/ownership/text/groupByAncestor.ts";
+import { formatShortFieldPath } from "../../../../shared/ownership/words.ts";
+import { valueAtPath } from "../../../../shared/typed/atPath.ts";
+import { buildLiveValueEdits, toWrittenPath } from "../../../checks/fixes/public.ts";
+import type { Proposal, SimulationFailure } from "../../../checks/resolutions/public.ts";
+import type { UnitBuild } from "../../builds/fileUnits.ts";
+import { keepLiveValues } from "../../builds/fixes/keep/keepLiveValues.ts";
+import type { TextsByPath } from "../../builds/fixes/leave/candidate.ts";
+import { leaveFieldToOwner } from "../../builds/fixes/leave/leaveField.ts";
+import type { OpenFile } from "../../openFiles/openFile.ts";
+import { getPlanFileName } from "../../plan/fragment.ts";
+import type { FileEdits } from "../../types/unowned.ts";
+import { findUnitToEdit, toFileEdits } from "../leaveFields.ts";
+import { findSourceFile } from "../sourceFiles.ts";
+import { simulateEditedFile } from "../unowned/editedTexts.ts";
+import type { Choice, UnitDispute } from "./unitObjects.ts";
+
+export interface WrittenChoices {
+  readonly files: readonly FileEdits[];
+  readonly choices: readonly WrittenChoice[];
+}
+
+/** Its `proposal` is the one that was written: where a removal is not possible, the search may find an ignore rule. */
+export interface WrittenChoice extends Choice {
+  /** What its edits do. Undefined if it has none. */
+  readonly editText?: string;
+  /** The edit that leaves the field, as an instruction, if rendering has found it. */
+  readonly instruction?: string;
+  /** Set if the edit changes other units too, whose objects are not simulated. */
+  readonly isShared?: true;
+}
+
+interface TextChange extends Omit<WrittenChoice, keyof UnitDispute> {
+  readonly texts: TextsByPath;
+  readonly textsBefore: TextsByPath;
+}
+
+export async function writeChoices(choices: readonly Choice[]): Promise<WrittenChoices | SimulationFailure> {
+  const texts = new Map<string, string>();
+  const originalTexts = new Map<string, string>();
+  const writtenChoices: WrittenChoice[] = [];
+  for (const choice of choices) {
+    const change = await writeChoice(choice, texts);
+    if ("failure" in change) return change;
+    const { texts: editedTexts, textsBefore, ...written } = change;
+    for (const [path, text] of editedTexts) {
+      if (!originalTexts.has(path)) originalTexts.set(path, textsBefore.get(path) ?? "");
+      texts.set(path, text);
+    }
+    writtenChoices.push({ ...choice, ...written });
+  }
+  const context = choices[0]?.object.scope.context;
+  const files = [...texts].flatMap(([path, text]) => (context ? toFileEdits(context, path, originalTexts.get(path) ?? "", text) : []));
+  return { files, choices: writtenChoices };
+}
+
+async function writeChoice(choice: Choice, texts: TextsByPath): Promise<TextChange | SimulationFailure> {
+  const { proposal, object } = choice;
+  const { build } = object.scope;
+  if (proposal.writes === undefined && proposal.leaving === undefined) return { proposal, texts: new Map(), textsBefore: new Map() };
+  if (proposal.leaving === "ignore-rule" || (proposal.leaving !== undefined && build !== undefined)) return leaveByRendering(choice, texts);
+  return build === undefined ? editPlainFile(choice, texts) : writeByRendering(choice, build, texts);
+}
+
+function editPlainFile(choice: Choice, texts: TextsByPath): TextChange | SimulationFailure {
+  const { proposal, dispute, object } = choice;
+  const { context, file } = object.scope;
+  const path = getPlanFileName(file);
+  const textBefore = texts.get(path) ?? file.text;
+  const editors = proposal.writes?.map(
+    ({ path: valuePath, value }) =>
+      (snapshot: Snapshot) =>
+        buildLiveValueEdits(snapshot, { path: valuePath, live: value }),
+  ) ?? [(snapshot: Snapshot) => buildRemovalEdits(snapshot, dispute.field.path)];
+  let text = textBefore;
+  for (const buildEdits of editors) {
+    const edited = simulateEditedFile(context.analysis, file, text)(object.located);
+    const edits = edited && buildEdits(edited.snapshot);
+    if (edited === undefined || edits === undefined)
+      return { failure: "its place in the file cannot be edited safely, as with a YAML anchor" };
+    text = applyEdits(text, shiftEdits(edits, edited.documentStart));
+  }
+  return { proposal, editText: describeEdit(choice), texts: new Map([[path, text]]), textsBefore: new Map([[path, textBefore]]) };
+}
+
+function buildRemovalEdits(snapshot: Snapshot, path: FieldPath): readonly TextEdit[] | undefined {
+  const { edits, refused } = dropFields(snapshot.object, [toWrittenPath(snapshot, path)], snapshot.kind.type);
+  return refused.length === 0 ? edits : undefined;
+}
+
+async function writeByRendering(choice: Choice, build: UnitBuild, earlierTexts: TextsByPath): Promise<TextChange | SimulationFailure> {
+  const { proposal, dispute, object } = choice;
+  const { snapshot, field } = dispute;
+  const { context } = object.scope;
+  const objectIndex = build.file.parts.indexOf(object.located.yamlDocument);
+  const targets = (proposal.writes ?? []).map(({ path, value }) => {
+    const sent = valueAtPath(snapshot.object.value, path, snapshot.kind.type);
+    return { snapshot, objectIndex, field: { path, live: value, sent, managers: field.managers, isMoving: false } };
+  });
+  const fileAt = (path: string, text: string): OpenFile => findSourceFile(context, path, text);
+  const { results, texts, textsBefore } = await keepLiveValues({ analysis: context.analysis, build, fileAt, earlierTexts }, targets);
+  const refusal = results.find((result) => "reason" in result);
+  return refusal === undefined ? { proposal, editText: describeEdit(choice), texts, textsBefore } : { failure: refusal.reason };
+}
+
+async function leaveByRendering(choice: Choice, earlierTexts: TextsByPath): Promise<TextChange | SimulationFailure> {
+  const { proposal, dispute, object } = choice;
+  const { snapshot, field } = dispute;
+  const unit = await findUnitToEdit(object.scope, snapshot);
+  if (unit === undefined) return { failure: "its deployer's files cannot be rendered" };
+  const result = await leaveFieldToOwner(unit, snapshot, field, earlierTexts);
+  if ("reason" in result) return { failure: result.reason };
+  const { texts, textsBefore, keepsField, instruction, drawback, otherUnitNames } = result;
+  const written: Proposal = keepsField ? { intent: proposal.intent, leaving: "ignore-rule" } : { ...proposal, leaving: "removal" };
+  const fullInstruction = drawback === undefined ? instruction : `${instruction} (${drawback})`;
+  return {
+    proposal: written,
+    editText: `leave ${formatShortFieldPath(field.path)} out: ${fullInstruction}`,
+    instruction: fullInstruction,
+    ...(otherUnitNames.length > 0 && { isShared: true }),
+    texts,
+    textsBefore,
+  };
+}
+
+function describeEdit({ dispute, proposal }: Choice): string {
+  const names = formatFieldPaths(proposal.writes ?? [dispute.field]);
+  if (proposal.writes === undefined) return `remove ${names}`;
+  if (proposal.intent === "merge") return `merge the live changes into ${names}`;
+  return proposal.intent === "take-theirs" ? `write the live value of ${names}` : `write ${names}`;
+}

@@ -1,0 +1,69 @@
+/** The resolutions of a plan's findings, and the recipe that combines the chosen ones. All of them have passed their simulation. */
+
+import type { ObjectKey } from "../../../shared/manifest/model.ts";
+import type { ChangedBy } from "../../../shared/ownership/authorship.ts";
+import type { AdvisedCommand, Finding } from "../../../shared/ownership/finding.ts";
+import type { Consequence, Dispute, Intent, LaterEdit, NextApply, OptionText } from "../../checks/resolutions/public.ts";
+import type { FileEdits } from "./unowned.ts";
+
+/** Asks a plan for resolutions. Trying one may render the unit several times. */
+export interface ResolutionRequest {
+  /** `all`: every resolution of each field. `needed`: only those that the advice states or that are chosen. */
+  readonly tries: "all" | "needed";
+  /** The intent to put into the recipe. `recommended` leaves the field open if nothing is. */
+  choose(finding: Finding & { readonly object: ObjectKey }): Intent | "recommended" | undefined;
+  /** Whether a unit with this many disputed fields is tried. By default each is. */
+  readonly admits?: (unitId: string, disputeCount: number) => boolean;
+}
+
+/** What a plan knows of a finding about another manager's field. */
+export interface DisputeReport {
+  readonly kind: Dispute["kind"];
+  readonly changedBy: ChangedBy;
+  /** What shows who changed it, such as "Helm's release". */
+  readonly evidence: string | undefined;
+  /** The field with both values, such as "image (live …:1.4.1, file …:1.5.0)". */
+  readonly subject: string;
+  /** Differs between two plans if the field has changed in a way that bears on the choice. It is not for output. */
+  readonly fingerprint: string;
+  /** The recommended one first. */
+  readonly resolutions: readonly Resolution[];
+  /** Why an intent that has steps is not among them. */
+  readonly failures: ReadonlyMap<Intent, string>;
+  readonly chosen: Intent | undefined;
+}
+
+export interface Resolution extends Preview {
+  readonly intent: Intent;
+  readonly isRecommended: boolean;
+  readonly nextApply: NextApply;
+  readonly laterEdit: LaterEdit;
+  /** The apply's other conflicts, which the steps either leave open or force too. */
+  readonly otherConflicts: number;
+}
+
+/** Steps in their order, and the whole difference that they and the apply make. */
+export interface Preview {
+  readonly files: readonly FileEdits[];
+  /** What the edits do, such as "remove replicas". */
+  readonly editTexts: readonly string[];
+  /** The scalars that the edits write or replace, which a diff may show. None is a Secret's. */
+  readonly publicTexts: readonly string[];
+  readonly commands: readonly AdvisedCommand[];
+  readonly options: readonly OptionText[];
+  readonly effects: readonly ObjectEffects[];
+}
+
+export interface ObjectEffects {
+  readonly object: ObjectKey;
+  readonly consequences: readonly Consequence[];
+}
+
+/** The chosen resolutions of one apply, simulated together. */
+export type Recipe =
+  | (Preview & {
+      readonly kind: "tried";
+      /** Whether the server is known to accept every object that the steps bear on. */
+      readonly isAccepted: boolean;
+    })
+  | { readonly kind: "failed"; readonly reason: string };
