@@ -62,7 +62,7 @@ export interface FindingStatement {
   readonly lostObjects?: readonly ObjectName[] | undefined;
   /** What forcing this conflict would destroy. While it is set, no finding of the same apply advises force. */
   readonly forceDamage?: string | undefined;
-  /** Set if the advice is to force the apply: what remains of it if force would do damage, which may be nothing. */
+  /** Set if the advice is to force the apply: its wording while force would do damage. */
   readonly adviceWithoutForce?: string | undefined;
   /** Set if the advice depends on `command`: what takes its place if that is withheld as harmful. */
   readonly adviceWithoutCommand?: string | undefined;

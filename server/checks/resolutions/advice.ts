@@ -21,7 +21,7 @@ import { planRetirement } from "../rules/retirement/planRetirement.ts";
 import { adviseRetirement } from "../rules/retirement/retirementText.ts";
 import { isRuntimePlaceholder } from "./dispute.ts";
 import { adviseOnExtraFields } from "./extraFieldAdvice.ts";
-import type { Dispute, Intent, Proposal } from "./model.ts";
+import type { ApplyOption, Dispute, Intent, Proposal } from "./model.ts";
 import { findForceObstacle, listProposals } from "./proposals.ts";
 import { orderIntents, recommendIntent } from "./recommendation.ts";
 import { describeOption, planCommands } from "./steps.ts";
@@ -45,14 +45,15 @@ export function adviseOnDispute(dispute: Dispute, context: AdviceContext = {}): 
   const proposals = intents.flatMap((intent) => listProposals(dispute, intent).slice(0, 1));
   if (dispute.kind === "extra") return { ...adviseOnExtraFields(dispute, proposals), isFromResolutions: true };
   const speech: Speech = { ...context, dispute, isRecommended: recommended !== undefined };
-  const choices = proposals.map((proposal) => describeProposal(speech, proposal));
   const obstacles = speech.isRecommended ? [] : describeObstacles(speech, intents);
+  const describeChoices = (namesForceOption: boolean): readonly Advice[] =>
+    proposals.map((proposal) => describeProposal({ ...speech, namesForceOption }, proposal));
   const joinSentences = (selected: readonly Advice[]): string =>
     [...selected.flatMap(({ advice }) => advice ?? []), ...obstacles].join(". ");
-  const unforcedChoices = choices.filter((_, index) => !needsForce(proposals[index]));
+  const choices = describeChoices(true);
   return {
     advice: joinSentences(choices) || describeDoingNothing(dispute),
-    adviceWithoutForce: unforcedChoices.length < choices.length ? joinSentences(unforcedChoices) : undefined,
+    adviceWithoutForce: proposals.some(needsForce) ? joinSentences(describeChoices(false)) : undefined,
     removalResult: speech.isRecommended ? choices[0]?.removalResult : undefined,
     command: choices.find(({ command }) => command !== undefined)?.command,
     isFromResolutions: true,
@@ -62,10 +63,12 @@ export function adviseOnDispute(dispute: Dispute, context: AdviceContext = {}): 
 interface Speech extends AdviceContext {
   readonly dispute: Dispute;
   readonly isRecommended: boolean;
+  /** False for the wording that is used while force would do damage elsewhere, so that no flag invites pasting. */
+  readonly namesForceOption?: boolean;
 }
 
-function needsForce(proposal: Proposal | undefined): boolean {
-  return proposal?.options?.some(({ kind }) => kind === "force") === true;
+function needsForce({ options }: Proposal): boolean {
+  return options?.some(({ kind }) => kind === "force") === true;
 }
 
 /** The recommended intent, or else the choices that are worth a sentence. `resolve` lists the others too. */
@@ -97,13 +100,22 @@ function describeProposal(speech: Speech, proposal: Proposal): Advice {
   }
 }
 
+function nameOptions({ dispute, namesForceOption }: Speech, { options = [] }: Proposal): string {
+  const nameOption = (option: ApplyOption): string =>
+    option.kind === "force" && !namesForceOption ? "force" : describeOption(dispute.snapshot, option, options).text;
+  return options.map(nameOption).join(", once with ");
+}
+
 /** Undefined if the apply keeps the file's value without any step. */
-function describeKeepingMine({ dispute }: Speech, { options = [] }: Proposal): string | undefined {
+function describeKeepingMine(speech: Speech, proposal: Proposal): string | undefined {
+  const { dispute } = speech;
+  const { options = [] } = proposal;
   const { snapshot, kind, field, authorship, habit } = dispute;
-  const optionText = options.map((option) => describeOption(snapshot, option, options).text).join(", once with ");
+  const optionText = nameOptions(speech, proposal);
   if (kind === "lost-item") return `Use ${optionText}`;
   const optOut = advisePlatformOptOut(snapshot, field.managers);
-  if (optOut !== undefined || kind === "overwrite") return optOut?.advice;
+  if (optOut !== undefined || kind === "overwrite")
+    return speech.namesForceOption ? optOut?.advice : (optOut?.adviceWithoutForce ?? optOut?.advice);
   const [option] = options;
   if (option?.kind === "field-manager" && snapshot.applier.decided)
     return `This file was applied as ${option.manager} before, and never as ${snapshot.applier.manager}: apply it as ${option.manager}, unless you mean to move it`;
@@ -136,12 +148,13 @@ function describeTakingTheirs({ dispute, writing, removal, isRecommended }: Spee
   return `To keep the live value, ${writing ?? (isFromChart(snapshot) ? "write it into your values or the template" : "copy it into the file")}${remark}`;
 }
 
-function describeMerge({ dispute, writing }: Speech, { options = [] }: Proposal): string {
-  const { snapshot, field, authorship } = dispute;
+function describeMerge(speech: Speech, proposal: Proposal): string {
+  const { dispute, writing } = speech;
+  const { field, authorship } = dispute;
   const changes = compareCollections(authorship.merged, field.sent);
   const additions = changes?.lacks.length && changes.addedNames.length + changes.changeDescriptions.length === 0 ? changes : undefined;
   const edit = additions === undefined ? "merge the live changes into the file" : `add ${describeItemsOrKeys(additions, additions.lacks)}`;
-  const forceStep = options.map((option) => `, then apply once with ${describeOption(snapshot, option, options).text}`).join("");
+  const forceStep = needsForce(proposal) ? `, then apply once with ${nameOptions(speech, proposal)}` : "";
   const purpose = authorship.changedBy === "both-apart" ? "To keep both changes" : "To merge both";
   return `${purpose}, ${writing === undefined ? edit : `${writing} with the live changes`}${forceStep}`;
 }

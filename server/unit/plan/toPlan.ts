@@ -27,8 +27,7 @@ export function withSafeAdvice<F extends Finding>(finding: F, damage: string | u
   if (damage === undefined || adviceWithoutForce === undefined) return finding;
   // The finding's own damage is in its advice already.
   if (forceDamage !== undefined) return finding;
-  const postponement = adviceWithoutForce === "" ? "Resolve" : `${adviceWithoutForce}. To force it, resolve`;
-  return rewordFinding(finding, { advice: `${postponement} the other conflict first: force would also ${damage}` });
+  return rewordFinding(finding, { advice: `${adviceWithoutForce}. Don't force yet: that would also ${damage}` });
 }
 
 /** Words a predicted finding for what becomes of its object. Undefined if it does not hold then. */

@@ -20,6 +20,7 @@ import {
   orderIntents,
   recommendIntent,
 } from "../../../checks/resolutions/public.ts";
+import { isInjectedValue } from "../../../checks/rules/public.ts";
 import { findAdviceContext } from "../../builds/sourceLocations.ts";
 import type { ObjectFinding, PlanFinding } from "../../types/findings.ts";
 import type { PlannedObject } from "../../types/plan.ts";
@@ -124,7 +125,8 @@ function describeDispute({
   habit,
 }: Dispute): Omit<DisputeReport, "resolutions" | "failures" | "chosen"> {
   const { path, live = null, sent = null, managers } = field;
-  const showsValues = kind !== "extra" && kind !== "lost-item" && !isCollection(live) && !isCollection(sent);
+  const showsValues =
+    kind !== "extra" && kind !== "lost-item" && !isCollection(live) && !isCollection(sent) && !isInjectedValue(snapshot, field);
   const name = formatFieldPaths(kind === "extra" ? leftovers : [field]);
   // A controller's value moves all the time, and a random one with each rendering.
   const stableValues = [habit === "rewrites" ? null : live, findUnknownInputAffecting(snapshot, path) === undefined ? sent : null];
