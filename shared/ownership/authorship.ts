@@ -1,14 +1,18 @@
-/** Works out who changed a field on which the file and the cluster disagree. Without evidence for its base, the answer is "unknown". */
+/** Works out who changed a field on which the file and the cluster disagree. Without a proven base, the answer is "unknown". */
 
-import { getOrCompute, memoize } from "../fieldpath/collections.ts";
-import { equalValues } from "../fieldpath/compare.ts";
+import { memoize } from "../fieldpath/collections.ts";
+import type { FieldPath } from "../fieldpath/pathElement.ts";
 import type { Value } from "../fieldpath/value.ts";
-import { valueAtPath } from "../typed/atPath.ts";
-import { findNotationDifferences } from "./compareValues.ts";
-import { hasOnlyOwnChanges, isEditedByUser, mergeWithLiveValue, readRecordedManifest } from "./mergeBase.ts";
-import { mergeStringDataIntoData } from "./secrets.ts";
+import { readStoredValue } from "./history/earlierVersions.ts";
+import { findFieldBase, isSameValue } from "./history/fieldBase.ts";
+import { isFilledInLater } from "./history/lastWrite.ts";
+import type { CommitHistory } from "./history/model.ts";
+import { isEditedByUser, mergeChange } from "./mergeBase.ts";
+import { listOwnersAtOrBelow } from "./owners.ts";
+import { getManagerRole } from "./roles.ts";
 import type { Snapshot } from "./snapshot.ts";
 import type { FieldValueChange } from "./text/changeText.ts";
+import { compareLiveValueWithDefault } from "./writes/defaults.ts";
 
 /** `me`: the live value is the base. `them`: the file's value is. `both-apart`: both changed a list or map, in different places. */
 export type ChangedBy = "me" | "them" | "both-apart" | "both-same" | "unknown";
@@ -19,27 +23,50 @@ export interface Authorship {
   readonly evidence: string | undefined;
   /** True if the file is known to differ from its base or its last commit here, even where changedBy is unknown. */
   readonly hasOwnEdit: boolean;
-  /** For lists and maps: the three-way merge, in which the file wins where both changed one value; without a base, the union. */
+  /**
+   * For lists and maps: the three-way merge, in which the file wins where both changed one value. Without a base it is the union, less
+   * what the user has removed since an earlier text of the file.
+   */
   readonly merged: Value | undefined;
 }
 
 export function findAuthorship(snapshot: Snapshot, change: FieldValueChange): Authorship {
-  return getOrCompute(getAuthorshipsByChange(snapshot), change, () => computeAuthorship(snapshot, change));
+  const answers = getAnswersByChange(snapshot);
+  const history = snapshot.committed?.();
+  const known = answers.get(change);
+  if (known !== undefined && known.history === history) return known.authorship;
+  const authorship = computeAuthorship(snapshot, change);
+  answers.set(change, { history, authorship });
+  return authorship;
 }
 
-const getAuthorshipsByChange = memoize((_: Snapshot) => new WeakMap<FieldValueChange, Authorship>());
+/** A history can arrive while the snapshot stays the same, so each answer keeps the one that it rests on. */
+const getAnswersByChange = memoize(
+  (_: Snapshot) => new Map<FieldValueChange, { readonly history: CommitHistory | undefined; readonly authorship: Authorship }>(),
+);
 
 function computeAuthorship(snapshot: Snapshot, change: FieldValueChange): Authorship {
-  const { path, live = null, sent = null } = change;
-  const merged = mergeWithLiveValue(snapshot, change);
-  const recordedManifest = readRecordedManifest(snapshot);
-  if (recordedManifest === undefined)
-    return { changedBy: "unknown", evidence: undefined, hasOwnEdit: isEditedByUser(snapshot, path), merged };
-  const evidence = snapshot.isInLastRelease ? "Helm's release" : "the last-applied annotation";
-  const base = valueAtPath(mergeStringDataIntoData(recordedManifest), path, snapshot.kind.type) ?? null;
-  const isBase = (value: Value): boolean => equalValues(value, base) || findNotationDifferences(snapshot, path, value, base) !== undefined;
-  if (isBase(sent)) return { changedBy: "them", evidence, hasOwnEdit: false, merged };
-  if (isBase(live)) return { changedBy: "me", evidence, hasOwnEdit: true, merged };
-  const isApart = merged !== undefined && hasOnlyOwnChanges(snapshot, { path, live, sent: merged });
-  return { changedBy: isApart ? "both-apart" : "both-same", evidence, hasOwnEdit: true, merged };
+  const { path } = change;
+  const merge = mergeChange(snapshot, change);
+  const known = { hasOwnEdit: isEditedByUser(snapshot, path), merged: merge?.value };
+  const { proven } = findFieldBase(snapshot, path);
+  const written = readStoredValue(snapshot, snapshot.object.value, path);
+  // No version of the file shows a value that the deployer adds or fills in.
+  const isFromDeployer = (written === null && (change.sent ?? null) !== null) || isFilledInLater(snapshot, path);
+  if (proven === undefined || isFromDeployer) return { ...known, changedBy: "unknown", evidence: undefined };
+
+  const { value: base, evidence } = proven;
+  // A key of `stringData` is stored in `data`.
+  const live = change.live ?? (snapshot.live.state === "live" ? readStoredValue(snapshot, snapshot.live.live.object, path) : null);
+  if (isSameValue(snapshot, path, base, change.sent ?? written)) return { ...known, changedBy: "them", evidence, merged: merge && live };
+  if (isSameValue(snapshot, path, base, live) || (base === null && isUntouchedDefault(snapshot, path)))
+    return { ...known, changedBy: "me", evidence, merged: merge && change.sent };
+  return { ...known, changedBy: base !== null && merge?.hasConflict === false ? "both-apart" : "both-same", evidence };
+}
+
+/** A client-side apply owns the defaults that the server adds. Any other owner has chosen its value. */
+function isUntouchedDefault(snapshot: Snapshot, path: FieldPath): boolean {
+  const { live, kind } = snapshot;
+  if (live.state !== "live" || compareLiveValueWithDefault(snapshot, path) !== "default") return false;
+  return listOwnersAtOrBelow(live.live, path, kind.type).every((owner) => ["own", "deployer"].includes(getManagerRole(snapshot, owner)));
 }

@@ -1,59 +1,49 @@
-/** Finds the version of a field that the file last applied, to tell the user's changes from those of other managers. */
+/** Tells the user's changes of a field from those of other managers, and merges both. All answers rest on `findFieldBase`. */
 
-import { kubectlManager } from "../apply/lastApplied.ts";
 import { equalValues, isSubsetOf } from "../fieldpath/compare.ts";
 import type { FieldPath } from "../fieldpath/pathElement.ts";
 import { isList, isMap, stringAt, type Value, type ValueList } from "../fieldpath/value.ts";
-import { valueAtPath } from "../typed/atPath.ts";
 import { findNotationDifferences } from "./compareValues.ts";
-import { ownsLastAppliedAnnotation, readLastAppliedObject } from "./owners.ts";
-import { getManagerRole } from "./roles.ts";
+import { listEarlierValues, readStoredValue } from "./history/earlierVersions.ts";
+import { findFieldBase, isSameValue, readRecordedManifest } from "./history/fieldBase.ts";
 import { getUpToDateLiveObject, type Snapshot } from "./snapshot.ts";
 import { type CollectionChanges, compareCollections, type FieldValueChange } from "./text/changeText.ts";
-import { type BaseProof, mergeThreeWays, pairItems } from "./writes/threeWayMerge.ts";
+import { type BaseProof, type MergeResult, mergeThreeWays, pairItems } from "./writes/threeWayMerge.ts";
 
-/** The manifest of the last apply, where the deployer records it: in Helm's release, or in the last-applied annotation. */
-export function readRecordedManifest(snapshot: Snapshot): Value | undefined {
-  const { applier, live, released, isInLastRelease } = snapshot;
-  if (isInLastRelease) return released;
-  if (!applier.decided || live.state !== "live") return undefined;
-  // An edit that also changed the annotation has made it agree with the cluster, and not with the last apply.
-  if (live.live.managedFields.some((entry) => ownsLastAppliedAnnotation(entry) && getManagerRole(snapshot, entry) === "hand"))
-    return undefined;
-  // Of server-side applies, only kubectl's keep the annotation current.
-  return applier.with === "client-side" || applier.manager === kubectlManager ? readLastAppliedObject(live.live) : undefined;
-}
-
-/** The field's values in earlier texts of the file, newest first: recent saves, the text as opened, recent commits. */
-export function listEarlierValues({ earlier, committed, kind }: Snapshot, path: FieldPath): readonly Value[] {
-  return [...(earlier?.() ?? []).toReversed(), ...(committed?.() ?? [])].map((manifest) => valueAtPath(manifest, path, kind.type) ?? null);
-}
+export { listEarlierValues, readRecordedManifest };
 
 /**
- * Whether the field differs from the last apply or the last commit. Without a commit, the text as opened stands in: it may be an edit that
- * was discarded since. An edited export of the live object counts too.
+ * Whether the field differs from its base or the last commit. Without a commit, the text as opened stands in: it may be an edit that was
+ * discarded since. An edited export of the live object counts too.
  */
 export function isEditedByUser(snapshot: Snapshot, path: FieldPath): boolean {
-  const { object, kind, live, earlier, committed } = snapshot;
-  const [version, liveVersion] = [object.value, getUpToDateLiveObject(live)].map((value) => stringAt(value, "metadata", "resourceVersion"));
-  if (version !== undefined && version === liveVersion) return true;
-  const value = valueAtPath(object.value, path, kind.type) ?? null;
-  return [readRecordedManifest(snapshot), committed?.()[0] ?? earlier?.()[0]].some(
-    (manifest) => manifest !== undefined && !equalValues(valueAtPath(manifest, path, kind.type) ?? null, value),
-  );
+  const { object, live, earlier, committed } = snapshot;
+  const version = stringAt(object.value, "metadata", "resourceVersion");
+  if (version !== undefined && version === stringAt(getUpToDateLiveObject(live), "metadata", "resourceVersion")) return true;
+  const value = readStoredValue(snapshot, object.value, path);
+  const { proven } = findFieldBase(snapshot, path);
+  if (proven !== undefined && !isSameValue(snapshot, path, proven.value, value)) return true;
+  const history = committed?.();
+  const lastManifest = history?.findVersion(history.commits[0]?.id ?? "")?.manifest ?? earlier?.()[0];
+  return lastManifest !== undefined && !isSameValue(snapshot, path, readStoredValue(snapshot, lastManifest, path), value);
 }
 
-/** Whether the file has a change of the user's here. Without a record of the last apply, an item that the cluster lacks may be one. */
+/** Whether the file may have a change of the user's here. Without a base, an item that the cluster lacks may be one. */
 export function hasOwnChange(snapshot: Snapshot, { path, live, sent }: FieldValueChange): boolean {
   if (isEditedByUser(snapshot, path)) return true;
-  return readRecordedManifest(snapshot) === undefined && (compareCollections(live, sent)?.addedNames.length ?? 0) > 0;
+  const { proven, candidates } = findFieldBase(snapshot, path);
+  if (proven !== undefined) return false;
+  const value = readStoredValue(snapshot, snapshot.object.value, path);
+  if (candidates.some((candidate) => !isSameValue(snapshot, path, candidate, value))) return true;
+  return (compareCollections(live, sent)?.addedNames.length ?? 0) > 0;
 }
 
-function findBase(snapshot: Snapshot, { path, live, sent }: FieldValueChange): { readonly base: Value; readonly proof: BaseProof } {
+function findMergeBase(snapshot: Snapshot, { path, live, sent }: FieldValueChange): { readonly base: Value; readonly proof: BaseProof } {
   if (isTooLargeToMerge(live) || isTooLargeToMerge(sent)) return { base: null, proof: "none" };
-  const recordedManifest = readRecordedManifest(snapshot);
-  if (recordedManifest !== undefined) return { base: valueAtPath(recordedManifest, path, snapshot.kind.type) ?? null, proof: "applied" };
-  // Which text was applied is not recorded, so take the one that is closest to the live value.
+  const { proven } = findFieldBase(snapshot, path);
+  if (proven !== undefined)
+    return isTooLargeToMerge(proven.value) ? { base: null, proof: "none" } : { base: proven.value, proof: "applied" };
+  // A plain union would bring back what the user has just removed, so take the earlier text that is closest to the live value.
   const liveItems = toItems(live);
   const [closest] = listEarlierValues(snapshot, path)
     .map((base) => {
@@ -90,14 +80,18 @@ function toItems(value: Value | undefined): ValueList {
   );
 }
 
-/** The file's list or map with the other managers' changes merged in; undefined for other values and very long lists. */
-export function mergeWithLiveValue(snapshot: Snapshot, change: FieldValueChange): Value | undefined {
+/** Merges the other managers' changes into the file's list or map; undefined for other values and very long lists. */
+export function mergeChange(snapshot: Snapshot, change: FieldValueChange): MergeResult | undefined {
   const { path, live, sent } = change;
   if (!(isList(live) && isList(sent)) && !(isMap(live) && isMap(sent))) return undefined;
   if (isTooLargeToMerge(live) || isTooLargeToMerge(sent)) return undefined;
-  const { base, proof } = findBase(snapshot, change);
-  const lastStep = path.at(-1);
-  return mergeThreeWays({ base, file: sent, live }, proof, lastStep?.kind === "field" ? lastStep.name : "");
+  const { base, proof } = findMergeBase(snapshot, change);
+  const { value, hasConflict } = mergeThreeWays(snapshot, { path, base, file: sent, live }, proof);
+  return { value, hasConflict: hasConflict || proof !== "applied" };
+}
+
+export function mergeWithLiveValue(snapshot: Snapshot, change: FieldValueChange): Value | undefined {
+  return mergeChange(snapshot, change)?.value;
 }
 
 /** Whether the file's list or map has every change of the other managers, as after a merge, so that an apply makes only the user's own. */
@@ -106,10 +100,11 @@ export function hasOnlyOwnChanges(snapshot: Snapshot, change: FieldValueChange):
   const merged = mergeWithLiveValue(snapshot, change);
   if (merged === undefined || findNotationDifferences(snapshot, path, live, sent) !== undefined) return false;
   if (!equalValues(merged, sent) && findNotationDifferences(snapshot, path, merged, sent) === undefined) return false;
-  const { base, proof } = findBase(snapshot, change);
+  const { base, proof } = findMergeBase(snapshot, change);
   // The file wins where both sides changed one value, so a merge that the cluster wins must give the same items.
-  const [items, reverseItems] = [toItems(merged), toItems(mergeThreeWays({ base, file: live, live: merged }, "applied", ""))];
-  const isInReverse = (item: Value): boolean => reverseItems.some((other) => equalValues(item, other));
+  const items = toItems(merged);
+  const reverseItems = toItems(mergeThreeWays(snapshot, { path, base, file: live, live: merged }, "applied").value);
+  const isInReverse = (item: Value): boolean => reverseItems.some((other) => isSubsetOf(item, other) || isSubsetOf(other, item));
   return proof !== "none" && items.length === reverseItems.length && items.every(isInReverse);
 }
 
@@ -123,7 +118,7 @@ export interface AttributedChanges extends CollectionChanges {
 export function attributeCollectionChanges(snapshot: Snapshot, change: FieldValueChange): AttributedChanges | undefined {
   const changes = compareCollections(change.live, change.sent);
   if (changes === undefined || changes.lacks.length === 0) return changes && { ...changes, removedNames: [], isProven: false };
-  const { base, proof } = findBase(snapshot, change);
+  const { base, proof } = findMergeBase(snapshot, change);
   const removed = new Set(compareCollections(base, change.sent)?.lacks);
   // Names are not unique: the user may remove one rule for pods while another manager adds one.
   const added = new Set(compareCollections(mergeWithLiveValue(snapshot, change), change.sent)?.lacks);

@@ -9,6 +9,7 @@ import type { SchemaType } from "../schema/model.ts";
 import type { PodPolicies } from "./admission/model.ts";
 import type { ApplyPolicy, PrunedObject, ReleaseUninstall } from "./applyPolicy.ts";
 import type { Severity } from "./finding.ts";
+import type { AppliedRevisions, CommitHistory } from "./history/model.ts";
 import type { RenderFacts } from "./renderFacts.ts";
 
 /** The immutable input of features, rules and fixes: one manifest object, at one text version and one live version. */
@@ -38,8 +39,10 @@ export interface Snapshot {
   readonly renderFacts?: RenderFacts;
   /** The object in known earlier versions of the file. Lazy, because it is needed only when a field is missing. */
   readonly earlier?: () => readonly Value[];
-  /** The object in the file's last commits, newest first. Read only for files with a finding that a merge base bears on. */
-  readonly committed?: () => readonly Value[];
+  /** The object's history in Git. Read only for files and units with a finding that a merge base bears on. */
+  readonly committed?: () => CommitHistory | undefined;
+  /** From the status of the live Kustomization or Application. */
+  readonly appliedRevisions?: AppliedRevisions | undefined;
   /** The object as it appears in the last Helm release, if known. */
   readonly released?: Value;
   /** Whether the last Helm release contains the object; undefined if that release is unknown. */

@@ -5,6 +5,7 @@
 
 import { equalValues } from "../../../shared/fieldpath/compare.ts";
 import { listAt, stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
+import type { AppliedRevisions } from "../../../shared/ownership/history/model.ts";
 import { getUpToDateLiveObject, type LiveLookupResult } from "../../../shared/ownership/snapshot.ts";
 import { isSameJson } from "../../io/caching/graph.ts";
 import type { ClusterTarget, ObjectKey } from "../../io/cluster/ports.ts";
@@ -89,8 +90,17 @@ export function isSameDeployerConfig(a: DeployerConfig, b: DeployerConfig): bool
   return (
     (["controller", "lastRelease", "settings", "parameters", "project", "workload"] as const).every((key) => a[key] === b[key]) &&
     (["release", "upgradeFlags", "decision"] as const).every((key) => isSameJson(a[key], b[key])) &&
+    isSameJson(findAppliedRevisions(a), findAppliedRevisions(b)) &&
     liveControllerParts.every((keys) => equalValues(valueAt(a.liveController, ...keys) ?? null, valueAt(b.liveController, ...keys) ?? null))
   );
+}
+
+/** Undefined unless the live controller object names a commit. */
+export function findAppliedRevisions({ controller, liveController }: DeployerConfig): AppliedRevisions | undefined {
+  const revisions = liveController === undefined ? undefined : findDeployer({ controller })?.readAppliedRevisions?.(liveController);
+  // The revision of a chart or an image is no commit.
+  const commitIds = [...new Set(revisions?.commitIds)].filter((id) => /^(?:[\da-f]{40}|[\da-f]{64})$/.test(id));
+  return revisions === undefined || commitIds.length === 0 ? undefined : { ...revisions, commitIds };
 }
 
 /** Returns the key for reading a controller object from the cluster; undefined if its namespace is unknown. */

@@ -3,6 +3,7 @@
 import { listAt, stringAt, type Value } from "../../../shared/fieldpath/value.ts";
 import type { KeyPath } from "../../../shared/manifest/setValue.ts";
 import type { ApplyPolicy, PrunePolicy, ReleaseUninstall } from "../../../shared/ownership/applyPolicy.ts";
+import type { AppliedRevisions } from "../../../shared/ownership/history/model.ts";
 import type { ApplyMethod, LiveObject } from "../../../shared/ownership/snapshot.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";
 import type { CommitView, DeployerObject, GitOpsObject } from "../../io/files/public.ts";
@@ -68,6 +69,8 @@ export interface Deployer {
   getSettingsObjectKeys?(controller: ControllerObject): SettingsObjectKeys;
   /** Lists the objects that the deployer last applied, from the status of its live controller object. */
   inventory?(liveController: Value): readonly ObjectKey[];
+  /** Returns the commits that the deployer last applied or tried to, from the status of its live controller object. */
+  readAppliedRevisions?(liveController: Value): AppliedRevisions;
   /** Returns the objects that are deleted along with `owner`. Undefined if there are none, or `owner` is not one of this tool's objects. */
   findCascadingDeletion?(owner: Value): CascadingDeletion | undefined;
   /** Returns the key path at which a controller object takes Helm values; undefined if it has no single such place. */

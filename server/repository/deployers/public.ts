@@ -13,6 +13,7 @@ export {
 } from "./applyUnit.ts";
 export {
   belongsToOtherCluster,
+  findAppliedRevisions,
   findTrackingController,
   getControllerKey,
   isSameDeployerConfig,

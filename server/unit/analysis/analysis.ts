@@ -8,12 +8,14 @@
 import { isDeepStrictEqual } from "node:util";
 import { getOrCompute, memoize } from "../../../shared/fieldpath/collections.ts";
 import type { Finding } from "../../../shared/ownership/finding.ts";
+import type { HistoryRequest } from "../../../shared/ownership/history/model.ts";
 import { getFinalApplyOutcome } from "../../../shared/ownership/outcome.ts";
 import type { Snapshot } from "../../../shared/ownership/snapshot.ts";
 import { getObjectNameWithoutContext } from "../../../shared/ownership/words.ts";
 import { checkSnapshot, sameObjectTwice } from "../../checks/rules/public.ts";
 import { type Derived, type GraphInput, hasSameElements, isSameJson } from "../../io/caching/graph.ts";
 import { LRUCache } from "../../io/caching/lruCache.ts";
+import type { RenderedUnit } from "../../repository/catalog/public.ts";
 import { createPerDocumentCache, deferredParseMinLength, isComparedWithLive, locateObjects } from "../openFiles/documentCache.ts";
 import type { LocatedObject, OpenFile, YamlDocument } from "../openFiles/openFile.ts";
 import { isValidDespiteSyntaxErrors } from "../openFiles/unfinished.ts";
@@ -27,6 +29,7 @@ import {
   isSameApplySet,
   type ObjectLocation,
 } from "./applySet.ts";
+import { combineRequests, needsBase, requestHistory } from "./historyRequests.ts";
 import { summarizeOutcome } from "./objectOutcome.ts";
 import {
   buildSnapshot,
@@ -44,6 +47,8 @@ export interface DocumentAnalysis {
   readonly outcomes: readonly (ObjectOutcome | undefined)[];
   /** True if none of the document's objects exist in the cluster. */
   readonly isAbsent: boolean;
+  /** Set if a finding depends on what the user has changed. */
+  readonly historyRequest: HistoryRequest | undefined;
 }
 
 export interface DocumentFinding {
@@ -56,6 +61,11 @@ export interface DocumentFinding {
 export interface FileAnalyzer {
   /** Analyzes a file's changes without blocking the event loop, so that later queries hit the cache. */
   bringUpToDate(file: OpenFile): Promise<void>;
+  /**
+   * Like `bringUpToDate`, but in the editor too it waits for the Git history that the findings rest on. `objects` get theirs even without
+   * a finding.
+   */
+  waitForHistory(file: OpenFile, objects?: readonly LocatedObject[]): Promise<void>;
   /** Call when a file closes, to drop cached data that may belong to it. */
   onFileClosed(): void;
   /** Returns the analysis of each document in the file. */
@@ -89,9 +99,14 @@ interface SharedApplySet {
 const timeSliceMs = 10;
 const maxLoggedReasons = 1_000;
 
-/** A build that `isPartial` holds only part of its unit, and is not analyzed together with other files. */
-export function createFileAnalyzer(sources: SnapshotDependencies, isPartial: (file: OpenFile) => boolean): FileAnalyzer {
-  const { graph, documentCache, appliers, openFiles } = sources;
+interface BuildLookup {
+  /** A partial build holds only part of its unit, and is not analyzed together with other files. */
+  isPartial(file: OpenFile): boolean;
+  findBuild(file: OpenFile): RenderedUnit | undefined;
+}
+
+export function createFileAnalyzer(sources: SnapshotDependencies, { isPartial, findBuild }: BuildLookup): FileAnalyzer {
+  const { graph, documentCache, appliers, openFiles, commits } = sources;
   const { applySetMode, keepsSnapshots = false } = sources.options;
   const derivedByDocument = new WeakMap<YamlDocument, DerivedDocument>();
   /** The last logged reason why each object was not checked, to avoid repeating it. */
@@ -101,6 +116,7 @@ export function createFileAnalyzer(sources: SnapshotDependencies, isPartial: (fi
     (_, snapshots) => snapshots.find(Boolean)?.document.text.length ?? 0,
   );
   const nextSliceByFile = new Map<OpenFile, Promise<void>>();
+  const filesAwaitingHistory = new WeakSet<OpenFile>();
   let sliceDeadline = 0;
 
   const listObjects: FileAnalyzer["listObjects"] = (file, document) => locateObjects(documentCache, file, document);
@@ -189,7 +205,9 @@ export function createFileAnalyzer(sources: SnapshotDependencies, isPartial: (fi
     const outcomes = objectSnapshots.map(
       (snapshot, objectIndex) => snapshot && summarizeOutcome(snapshot, gaps === undefined, indexesWithErrors.has(objectIndex)),
     );
-    const documentAnalysis = { findings, outcomes, isAbsent };
+    const indexesNeedingBase = new Set(findings.filter(({ finding }) => needsBase(finding)).map(({ objectIndex }) => objectIndex));
+    const historyRequest = requestHistory([...indexesNeedingBase].flatMap((objectIndex) => objectSnapshots[objectIndex] ?? []));
+    const documentAnalysis = { findings, outcomes, isAbsent, historyRequest };
     snapshotCache.set(documentAnalysis, objectSnapshots);
     return documentAnalysis;
   }
@@ -265,37 +283,91 @@ export function createFileAnalyzer(sources: SnapshotDependencies, isPartial: (fi
     return true;
   }
 
+  /** Reads what the request lacks, and returns whether there was any. */
+  async function readHistory(file: OpenFile, request: HistoryRequest | undefined): Promise<boolean> {
+    if (request === undefined || !commits.lacks(file, request)) return false;
+    await commits.read(file, request, findBuild(file));
+    return true;
+  }
+
+  /** Reads the history that the first such finding needs, so that a batch run need not analyze the other documents without it and again. */
+  async function readHistoryEarly(file: OpenFile): Promise<void> {
+    let firstAnalysis: Derived<DocumentAnalysis> | undefined;
+    function* analyzeUpToFirstRequest(): Iterable<void> {
+      for (const document of file.parts) {
+        const { analysis } = getDerivedDocument(file, document);
+        if (analysis.get().historyRequest === undefined) yield;
+        else {
+          firstAnalysis = analysis;
+          return;
+        }
+      }
+    }
+    await runInTimeSlices(file, analyzeUpToFirstRequest());
+    while (await readHistory(file, firstAnalysis?.get().historyRequest));
+  }
+
+  async function analyze(file: OpenFile): Promise<void> {
+    for (;;) {
+      if (file.parts.some((part) => part.text.length > deferredParseMinLength && part.summary === undefined))
+        await waitForDebounce(file, sources.debounceMs);
+      // The editor computes findings while each document is still parsed, then redoes those that depend on cross-document results. A
+      // batch run has parsed its documents already, to read their live objects.
+      if (!sources.isBatch && !(await runInTimeSlices(file, analyzeInSteps(file)))) continue;
+      if (!(await publishCrossDocumentResults(file))) continue;
+      if (sources.isBatch && file.parts.length > 1 && !deriveFile(file).allAnalyses.isFresh()) await readHistoryEarly(file);
+      if (await runInTimeSlices(file, analyzeInSteps(file))) return;
+    }
+  }
+
+  async function waitForHistory(file: OpenFile, objects: readonly LocatedObject[] = []): Promise<void> {
+    const collectRequest = (): HistoryRequest | undefined =>
+      combineRequests([getFileRequest(file), requestHistory(objects.flatMap((object) => getSnapshot(object) ?? []))]);
+    do await analyze(file);
+    while (await readHistory(file, collectRequest()));
+  }
+
+  const getFileRequest = (file: OpenFile): HistoryRequest | undefined => combineDocumentRequests(deriveFile(file).allAnalyses.get());
+
+  /** The history arrives as an input, which makes the editor ask again. */
+  async function readHistoryWhenIdle(file: OpenFile): Promise<void> {
+    filesAwaitingHistory.add(file);
+    try {
+      await waitForDebounce(file, sources.debounceMs);
+      if (openFiles.get(file.uri) === file) await waitForHistory(file);
+    } finally {
+      filesAwaitingHistory.delete(file);
+    }
+  }
+
+  async function analyzeWithoutHistory(file: OpenFile): Promise<void> {
+    await analyze(file);
+    const request = getFileRequest(file);
+    if (request !== undefined && !filesAwaitingHistory.has(file) && commits.lacks(file, request)) void readHistoryWhenIdle(file);
+  }
+
+  const getSnapshot: FileAnalyzer["getSnapshot"] = ({ file, yamlDocument, objectIndex, summary }) =>
+    isComparedWithLive(summary, file.role) ? getSnapshots(file, yamlDocument)[objectIndex] : undefined;
+
   return {
     listObjects,
+    getSnapshot,
     getSnapshots,
-    onFileClosed: () => snapshotCache.clear(),
+    waitForHistory,
+    bringUpToDate: sources.keepsFresh ? analyzeWithoutHistory : waitForHistory,
+    onFileClosed() {
+      snapshotCache.clear();
+      commits.onFileClosed();
+    },
     getFileAnalysis: (file) => deriveFile(file).allAnalyses.get(),
     getDocumentAnalysis: (file, part) => getDerivedDocument(file, part).analysis.get(),
     dependencies: (file) => deriveChangeToken(file).get(),
-    getSnapshot: ({ file, yamlDocument, objectIndex, summary }) =>
-      isComparedWithLive(summary, file.role) ? getSnapshots(file, yamlDocument)[objectIndex] : undefined,
-    async bringUpToDate(file) {
-      do {
-        if (file.parts.some((part) => part.text.length > deferredParseMinLength && part.summary === undefined))
-          await waitForDebounce(file, sources.debounceMs);
-        // The editor computes findings while each document is still parsed, then redoes those that depend on cross-document results. A
-        // batch run has parsed its documents already, to read their live objects.
-      } while (
-        !(sources.isBatch || (await runInTimeSlices(file, analyzeInSteps(file)))) ||
-        !(await publishCrossDocumentResults(file)) ||
-        !(await runInTimeSlices(file, analyzeInSteps(file))) ||
-        (needsMergeBase(deriveFile(file).allAnalyses.get()) && (await sources.history.readCommits(file)))
-      );
-    },
   };
 }
 
-/** The findings whose words or fixes depend on what the user changed. Only they are worth running git for. */
-const codesNeedingMergeBase = new Set(["apply-conflict", "replaces-list", "takes-over", "image-rollback", "ignored-field", "ignored-edit"]);
-
 /** Memoized, because every query of a file asks. */
-const needsMergeBase = memoize((analyses: readonly DocumentAnalysis[]): boolean =>
-  analyses.some(({ findings }) => findings.length > 0 && findings.some(({ finding }) => codesNeedingMergeBase.has(finding.code))),
+const combineDocumentRequests = memoize((analyses: readonly DocumentAnalysis[]) =>
+  combineRequests(analyses.map(({ historyRequest }) => historyRequest)),
 );
 
 function toDocumentFinding(finding: Finding, file: OpenFile, objectIndex: number, duplicate: DuplicateObject | undefined): DocumentFinding {

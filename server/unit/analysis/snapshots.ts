@@ -22,6 +22,7 @@ import type { ObjectKey } from "../../io/cluster/ports.ts";
 import {
   type DeployerConfig,
   disablesSubstitution,
+  findAppliedRevisions,
   findOtherTrackingUnit,
   findUnitApplier,
   getObjectId,
@@ -254,7 +255,7 @@ export function buildSnapshot(
   { file, yamlDocument, objectIndex, summary }: LocatedObject,
   facts: SnapshotFacts,
 ): Snapshot | undefined {
-  const { live, kinds, documentCache, history, options } = sources;
+  const { live, kinds, documentCache, history, commits, options } = sources;
   // A namespace from settings or `.field-ownership.yaml` is only a default. Only the `-n` flag can conflict with an object's own namespace.
   const namespaceFlag = options.flags && !options.allowsAnyNamespace ? options.settings["cluster.namespace"] : "";
   const document = documentCache.document(yamlDocument);
@@ -281,7 +282,8 @@ export function buildSnapshot(
     live: effectiveAnswer,
     applier,
     earlier: () => history.getEarlierManifests(file, summary),
-    committed: () => history.getCommittedManifests(file, summary),
+    committed: () => commits.getHistory(file, summary.id),
+    appliedRevisions: findAppliedRevisions(facts.config),
     levels,
     ignores,
     names,

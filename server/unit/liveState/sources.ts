@@ -2,6 +2,7 @@
 
 import { createObjectHistory, type ObjectHistory } from "../openFiles/history.ts";
 import type { SessionOptions } from "../types/session.ts";
+import { type CommitStore, createCommitStore } from "./commitStore.ts";
 import { type CrdLookup, createCrdLookup } from "./crds.ts";
 import { createSessionEnvironment, type SessionEnvironment } from "./environment.ts";
 import { createInventoryLookup, type InventoryLookup } from "./inventories.ts";
@@ -22,6 +23,7 @@ export interface SessionSources extends SessionEnvironment {
   readonly resourcePolicies: ResourcePolicyStore;
   readonly objectLists: LiveObjectListCache;
   readonly history: ObjectHistory;
+  readonly commits: CommitStore;
 }
 
 export interface SourceListeners {
@@ -48,6 +50,7 @@ export function createSessionSources(options: SessionOptions, listeners: SourceL
     inventories: createInventoryLookup(environment, live, releases),
     resourcePolicies: createResourcePolicyStore(environment),
     objectLists: createLiveObjectListCache(environment, listeners.onObjectListChange),
-    history: createObjectHistory(environment.graph, environment.documentCache, () => environment.config.get()),
+    history: createObjectHistory(environment.documentCache),
+    commits: createCommitStore(environment),
   };
 }

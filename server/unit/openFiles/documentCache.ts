@@ -248,11 +248,14 @@ function summarizeDocument(document: ManifestDocument): DocumentSummary {
   return { kind: document.kind, objects: document.objects.map(summarizeObject), objectRanges: document.objects.map(({ range }) => range) };
 }
 
+/** Cluster-scoped kinds ignore the namespace, so it is not part of their identity. */
+export function withoutUnusedNamespace(key: ObjectKey): ObjectKey {
+  return findBundledKind(key.apiVersion, key.kind)?.namespaced === false ? { ...key, namespace: undefined } : key;
+}
+
 function summarizeObject(object: ManifestObject): ObjectSummary {
   const { apiVersion, kind, name, directives, value } = object;
-  // Cluster-scoped kinds ignore the namespace, so it is not part of their identity.
-  const namespace = findBundledKind(apiVersion, kind)?.namespaced === false ? undefined : object.namespace;
-  const key = { apiVersion, kind, namespace, name: name ?? "" };
+  const key = withoutUnusedNamespace({ apiVersion, kind, namespace: object.namespace, name: name ?? "" });
   const hookDescription = describeHelmOrArgoHook(value);
   const helmEvents = readHookEvents(value);
   const isNeverDeployed =

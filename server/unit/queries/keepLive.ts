@@ -4,6 +4,7 @@ import type { FieldPath } from "../../../shared/fieldpath/pathElement.ts";
 import { listScalarTexts, stringAt } from "../../../shared/fieldpath/value.ts";
 import { applyEdits, computeSpanningEdit } from "../../../shared/manifest/applyEdits.ts";
 import { shiftEdits, type TextEdit } from "../../../shared/manifest/model.ts";
+import { findManualEdits } from "../../../shared/ownership/fields/manualEdits.ts";
 import { getUpToDateLiveObject, type Snapshot } from "../../../shared/ownership/snapshot.ts";
 import { formatList, formatObjectKey, formatOwnerNames, formatShortFieldPath, formatShortValue } from "../../../shared/ownership/words.ts";
 import {
@@ -22,7 +23,6 @@ import type { OpenFile, YamlDocument } from "../openFiles/openFile.ts";
 import { getPlanFileName, type PlanContext } from "../plan/fragment.ts";
 import type { FileRewrite, KeepLiveOutcome } from "../types/plan.ts";
 import type { QueryContext } from "./context.ts";
-import { createCommitComparer } from "./lastCommit.ts";
 
 interface Target extends FieldToKeep {
   readonly document: YamlDocument;
@@ -35,15 +35,19 @@ export async function planKeepLiveRewrites(
   build: UnitBuild | undefined,
   pathTexts: readonly string[],
 ): Promise<readonly FileRewrite[]> {
-  const compareWithCommit = createCommitComparer(file, build);
+  // A suppressed finding does not make an edit safe to undo.
+  const editedObjects = listObjects(analysis, file).filter((object) => {
+    const snapshot = analysis.getSnapshot(object);
+    return snapshot !== undefined && (pathTexts.length > 0 || findManualEdits(snapshot).length > 0);
+  });
+  await analysis.waitForHistory(file, editedObjects);
   const [targets, outcomes, matchedPaths]: [Target[], KeepLiveOutcome[], string[]] = [[], [], []];
   for (const object of listObjects(analysis, file)) {
     const snapshot = analysis.getSnapshot(object);
     if (snapshot === undefined) continue;
     const { yamlDocument: document } = object;
     const objectIndex = file.parts.indexOf(document);
-    const differsFromCommit = (path: FieldPath): Promise<boolean | undefined> => compareWithCommit(snapshot, objectIndex, path);
-    const { chosen, omitted, matchedTexts } = await selectLiveFields(snapshot, { pathTexts, differsFromCommit });
+    const { chosen, omitted, matchedTexts } = selectLiveFields(snapshot, pathTexts);
     const safeFields = selectSafeFields(snapshot, chosen);
     const reason = "with it, the apply would fail or lose data";
     const unsafeFields = chosen.filter((field) => !safeFields.includes(field)).map(({ path }) => ({ path, reason, isWanted: true }));

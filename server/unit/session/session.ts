@@ -48,7 +48,7 @@ export function createUnitSession(options: SessionOptions): UnitSession {
   const { files: disk, targets, openFiles, clusters, live, kinds, crds, inventories, objectLists } = sources;
   options.renderings?.setChartClusterLookup(createChartTargets(sources));
   const builds = createBuilds(sources, (file) => scheduler.scheduleLiveReads(file, maxLiveAgeMs.view));
-  const analyzedFiles: AnalyzedFiles = { sources, builds, analysis: createFileAnalyzer(sources, builds.isPartial) };
+  const analyzedFiles: AnalyzedFiles = { sources, builds, analysis: createFileAnalyzer(sources, builds) };
   const analysis = extendAnalysisWithBuilds(analyzedFiles);
   const refresher = createRefresher(analyzedFiles, (maxAgeMs) => scheduler.scheduleAllLiveReads(maxAgeMs));
   const waitForDiskScan = (): Promise<void> => refresher.whenIdleOrTimeout(sources.diskTimeoutMs);
@@ -60,6 +60,7 @@ export function createUnitSession(options: SessionOptions): UnitSession {
 
   function filesChanged(changedPaths?: readonly string[]): void {
     unitPlacer?.recheck();
+    sources.commits.expire();
     refresher.scan();
     crds.onFilesChanged(changedPaths);
   }
@@ -144,6 +145,7 @@ function createFileHandlers(parts: SessionParts): Pick<SessionHost, "open" | "ch
       if (file === undefined) return;
       documentCache.onSave(file);
       file.save();
+      sources.commits.expire();
       appliers.forgetRemovedObjects(file);
       if (file.role.kind === "rules") filesChanged([]);
       // For a source file, the rendered output is what gets applied.
@@ -241,7 +243,12 @@ function createWaits(parts: SessionParts): Waits {
     for (const build of file === undefined ? [] : builds.listAllBuilds(file)) await scheduler.flushReads(build.file);
     await kinds.whenRequestsFinish();
     await crds.whenScansFinish();
-    if (file !== undefined) await analysis.bringUpToDate(file);
+    if (file === undefined) return;
+    await analysis.bringUpToDate(file);
+    // Outside the editor, the analysis has waited for the history.
+    if (sources.keepsFresh)
+      for (const appliedFile of [file, ...builds.listAllBuilds(file).map((build) => build.file)])
+        await analysis.waitForHistory(appliedFile);
   }
 
   return {

@@ -10,7 +10,7 @@ import { isList, stringAt, type Value } from "../../fieldpath/value.ts";
 import { hasPlaceholderAtOrBelow } from "../../manifest/placeholders.ts";
 import { valueAtPath } from "../../typed/atPath.ts";
 import { isMetadataAddedByManager } from "../deployers.ts";
-import { listEarlierValues } from "../mergeBase.ts";
+import { listEarlierValues, listRecentManifests, showsRecentEdits } from "../history/earlierVersions.ts";
 import { computeAppliedLeafFields, findAtomicAncestor, isEntryOfApplier, readLastAppliedObject } from "../owners.ts";
 import type { FieldConflict } from "../predict.ts";
 import { isSimulated, type LiveObject, type Snapshot } from "../snapshot.ts";
@@ -69,7 +69,7 @@ function weighEvidence(
   const { applier, kind, earlier, committed } = snapshot;
   const isEditOf = (manifest: Value | undefined): boolean =>
     manifest !== undefined && !equalValues(valueAtPath(manifest, path, kind.type) ?? null, sent ?? null);
-  if (isEditOf(earlier?.()[0]) || isEditOf(committed?.()[0])) return "proven";
+  if (isEditOf(earlier?.()[0]) || isEditOf(listRecentManifests(committed?.())[0])) return "proven";
   const lastApplied = applier.decided && applier.with === "client-side" ? readLastAppliedObject(liveObject) : undefined;
   if (lastApplied !== undefined && !isEditOf(lastApplied)) return "none";
   if (isAsCreated(snapshot, liveObject) && (lastApplied !== undefined || sent !== undefined)) return "proven";
@@ -77,7 +77,7 @@ function weighEvidence(
   const history = listEarlierValues(snapshot, path);
   if (live !== undefined && history.some((value) => equalValues(value, live))) return "proven";
   // A deployer also becomes the only owner of a value when it takes over kubectl's fields.
-  if (isOnlyAppliers) return (committed?.().length ?? 0) > 1 && history.every((value) => equalValues(value, sent)) ? "none" : "proven";
+  if (isOnlyAppliers) return showsRecentEdits(committed?.()) && history.every((value) => equalValues(value, sent)) ? "none" : "proven";
   const changes = compareCollections(live, sent);
   const dropsItemKeys = changes?.lacks.length === 0 && changes.reducedItems.some((item) => item.sent.size < item.live.size);
   const changesItems = changes !== undefined && (changes.addedNames.length + changes.changeDescriptions.length > 0 || dropsItemKeys);

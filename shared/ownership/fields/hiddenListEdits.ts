@@ -8,7 +8,7 @@ import type { FieldPath } from "../../fieldpath/pathElement.ts";
 import { has } from "../../fieldpath/set.ts";
 import { isList, isMap, stringAt, type Value, type ValueList } from "../../fieldpath/value.ts";
 import { valueAtPath } from "../../typed/atPath.ts";
-import { listEarlierValues } from "../mergeBase.ts";
+import { listEarlierValues, showsRecentEdits } from "../history/earlierVersions.ts";
 import { isEntryOfApplier, readLastAppliedObject } from "../owners.ts";
 import type { Snapshot } from "../snapshot.ts";
 
@@ -49,7 +49,7 @@ export function findListIgnoredForManager(snapshot: Snapshot, path: FieldPath): 
   const comparedList = base?.list ?? liveList;
   const editedIndex = sent.slice(0, maxItems).findIndex((item) => !comparedList.some((other) => equalValues(item, other)));
   const narrowerPaths = selectPaths([...knownPaths, ...(base?.changes ?? []).map(({ jqPath }) => jqPath)]);
-  const hasHistory = lastApplied !== undefined || (committed?.().length ?? 0) > 1;
+  const hasHistory = lastApplied !== undefined || showsRecentEdits(committed?.());
   const edit = base !== undefined ? "proven" : hasHistory ? "none" : weighWithoutHistory(sentChanges, knownPaths);
   return { managers, edit, editedIndex: Math.max(editedIndex, 0), narrowerPaths };
 }

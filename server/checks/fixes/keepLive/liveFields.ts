@@ -13,7 +13,7 @@ import { findNotationDifferences } from "../../../../shared/ownership/compareVal
 import { isDeployerMetadata } from "../../../../shared/ownership/deployers.ts";
 import { findManualEdits } from "../../../../shared/ownership/fields/manualEdits.ts";
 import { type DifferingField, splitDifference } from "../../../../shared/ownership/fields/valueDifferences.ts";
-import { hasOwnChange, isEditedByUser, readRecordedManifest } from "../../../../shared/ownership/mergeBase.ts";
+import { hasOwnChange, readRecordedManifest } from "../../../../shared/ownership/mergeBase.ts";
 import { isEntryOfApplier } from "../../../../shared/ownership/owners.ts";
 import { findContestedField } from "../../../../shared/ownership/predict.ts";
 import { getManagerRole } from "../../../../shared/ownership/roles.ts";
@@ -50,14 +50,8 @@ export interface LiveFieldSelection {
   readonly matchedTexts: readonly string[];
 }
 
-/** What the user asks for. Without `pathTexts`, that is every edit by hand. */
-export interface KeepRequest {
-  readonly pathTexts: readonly string[];
-  /** Whether the manifest's field differs from the last commit; undefined if that is not known. */
-  readonly differsFromCommit: (path: FieldPath) => Promise<boolean | undefined>;
-}
-
-export async function selectLiveFields(snapshot: Snapshot, { pathTexts, differsFromCommit }: KeepRequest): Promise<LiveFieldSelection> {
+/** Without `pathTexts`, the user asks for every edit by hand. */
+export function selectLiveFields(snapshot: Snapshot, pathTexts: readonly string[]): LiveFieldSelection {
   const { object, kind, live, applier } = snapshot;
   const manifest = mergeStringDataIntoData(object.value);
   const objects = live.state === "live" ? [live.live.object, manifest] : [manifest];
@@ -106,7 +100,7 @@ export async function selectLiveFields(snapshot: Snapshot, { pathTexts, differsF
     } else if (obstacle !== undefined) omitted.push({ path, reason: obstacle, isWanted });
     else if (isNamed(field)) chosen.push(field);
     else if (isMoving) omitted.push({ path, reason: `a controller keeps changing it. ${override}`, isWanted });
-    else if (mayUndoEdit(snapshot, field, await differsFromCommit(path)))
+    else if (hasOwnChange(snapshot, field))
       omitted.push({ path, reason: `that may undo your own edit of this field. ${override}`, isWanted });
     else chosen.push(field);
   }
@@ -136,7 +130,7 @@ export function listKeepableHandEdits(snapshot: Snapshot, managers: readonly Pic
       field.managers.some((owner) => managers.some(({ manager }) => manager === owner.manager)) &&
       !field.isMoving &&
       findObstacle(snapshot, field) === undefined &&
-      !mayUndoEdit(snapshot, field, undefined),
+      !hasOwnChange(snapshot, field),
   );
 }
 
@@ -192,11 +186,6 @@ function isToolMetadata(path: FieldPath): boolean {
   return (
     isDeployerMetadata(path) || (key?.kind === "field" && [lastAppliedAnnotation, "kubectl.kubernetes.io/restartedAt"].includes(key.name))
   );
-}
-
-/** Without a record of the last apply, an item that only the file has may be the user's, unless the commit has it too. */
-function mayUndoEdit(snapshot: Snapshot, field: LiveField, differsFromCommit: boolean | undefined): boolean {
-  return differsFromCommit === undefined ? hasOwnChange(snapshot, field) : differsFromCommit || isEditedByUser(snapshot, field.path);
 }
 
 /** A removal has no owner, so only the record of the last apply shows it. The server itself drops empty values. */

@@ -54,20 +54,31 @@ export function findLocalGit(repositoryRoot: string, { roots, env, maxMs, maxByt
   };
 }
 
-/** Reads blobs, keyed by the given names: ids, or `COMMIT:PATH`. Returns undefined if any cannot be read. */
-export async function readBlobs(git: LocalGit, names: ReadonlySet<string>): Promise<ReadonlyMap<string, Buffer> | undefined> {
-  const contentsByName = new Map<string, Buffer>();
-  if (names.size === 0) return contentsByName;
+interface GitObject {
+  readonly type: string;
+  readonly content: Buffer;
+}
+
+/** Reads objects, keyed by the given names: ids, or `COMMIT:PATH`. Those that Git lacks are left out. Undefined if git fails. */
+export async function readGitObjects(git: LocalGit, names: ReadonlySet<string>): Promise<ReadonlyMap<string, GitObject> | undefined> {
+  const objectsByName = new Map<string, GitObject>();
+  if (names.size === 0) return objectsByName;
   const output = await git(["cat-file", "--batch"], `${[...names].join("\n")}\n`);
   if (output === undefined) return undefined;
-  // Each blob is printed as a header line, its content and a line break.
+  // Each object is printed as a header line, its content and a line break. A missing one has only a line.
   let offset = 0;
   for (const name of names) {
     const start = output.indexOf("\n", offset) + 1;
-    const size = Number(/ blob (\d+)\n$/.exec(output.toString("utf8", offset, start))?.[1]);
-    if (Number.isNaN(size)) return undefined;
-    contentsByName.set(name, output.subarray(start, start + size));
-    offset = start + size + 1;
+    if (start === 0) return undefined;
+    const [, type, size] = /^\w+ (\w+) (\d+)\n$/.exec(output.toString("utf8", offset, start)) ?? [];
+    if (type !== undefined) objectsByName.set(name, { type, content: output.subarray(start, start + Number(size)) });
+    offset = type === undefined ? start : start + Number(size) + 1;
   }
-  return contentsByName;
+  return objectsByName;
+}
+
+/** Like `readGitObjects`, but returns undefined unless all are blobs. */
+export async function readBlobs(git: LocalGit, names: ReadonlySet<string>): Promise<ReadonlyMap<string, Buffer> | undefined> {
+  const blobs = [...((await readGitObjects(git, names)) ?? [])].filter(([, { type }]) => type === "blob");
+  return blobs.length === names.size ? new Map(blobs.map(([name, { content }]) => [name, content])) : undefined;
 }

@@ -1,10 +1,11 @@
 /** How Argo CD syncs an Application. Counterparts in Go: its `SyncAppState`, and `applyObject` of gitops-engine. */
 
 import { fieldPath } from "../../../../shared/fieldpath/pathElement.ts";
-import { stringAt, type Value } from "../../../../shared/fieldpath/value.ts";
+import { listAt, stringAt, type Value, valueAt } from "../../../../shared/fieldpath/value.ts";
 import type { ApplyPolicy, ObjectRecreationPolicy } from "../../../../shared/ownership/applyPolicy.ts";
 import { describeHelmOrArgoHook } from "../../../../shared/ownership/deployers.ts";
 import type { FindingStatement } from "../../../../shared/ownership/finding.ts";
+import type { AppliedRevisions } from "../../../../shared/ownership/history/model.ts";
 import { argoDefaultManager, argoManager } from "../../../../shared/ownership/managers.ts";
 import type { ApplyMethod } from "../../../../shared/ownership/snapshot.ts";
 import type { ObjectKey } from "../../../io/cluster/ports.ts";
@@ -72,6 +73,7 @@ export const argoApplicationDeployer: Deployer = {
   getPrunePolicy: getArgoPrunePolicy,
   findTrackingOwner: findTrackingApplication,
   inventory: readInventory,
+  readAppliedRevisions,
   findCascadingDeletion: findArgoCascadingDeletion,
   findHelmValuesKeyPath,
   ignoreList: ignoreDifferences,
@@ -244,4 +246,11 @@ function checkFailOnSharedResource(request: ApplyRequest): readonly FindingState
 function readInventory(application: Value): readonly ObjectKey[] {
   // Ignore the inventory of a plugin source, since the plugin may render different objects in the cluster than it does locally.
   return stringAt(application, "status", "sourceType") === "Plugin" ? [] : listStatusResources(application);
+}
+
+/** The history has the syncs that succeeded as a whole. The last operation may have failed, or synced only some objects. */
+function readAppliedRevisions(liveController: Value): AppliedRevisions {
+  const syncs = [listAt(liveController, "status", "history").at(-1), valueAt(liveController, "status", "operationState", "syncResult")];
+  const revisions = syncs.flatMap((sync) => [valueAt(sync, "revision"), ...listAt(sync, "revisions")]);
+  return { tool: "Argo CD", commitIds: revisions.filter((revision) => typeof revision === "string") };
 }

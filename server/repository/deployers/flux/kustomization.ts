@@ -2,6 +2,7 @@
 
 import { listAt, stringAt, type Value, valueAt } from "../../../../shared/fieldpath/value.ts";
 import type { ApplyPolicy, ManagerAdoptionPolicy, ObjectRecreationPolicy, Protection } from "../../../../shared/ownership/applyPolicy.ts";
+import type { AppliedRevisions } from "../../../../shared/ownership/history/model.ts";
 import { fluxManager } from "../../../../shared/ownership/managers.ts";
 import {
   type ApplyRequest,
@@ -84,6 +85,7 @@ export const fluxKustomization: Deployer = {
   }),
   findTrackingOwner: (live) => readOwnerLabels(apiGroup, live),
   inventory: readInventory,
+  readAppliedRevisions,
   ignoreList: createIgnoreList("spec", "ignore"),
   handOverField: handOverFromKustomization,
   getControllerKey: ({ name, namespace }) => ({ apiVersion: `${apiGroup}/v1`, kind: "Kustomization", namespace, name }),
@@ -220,4 +222,10 @@ function findCascadingDeletion(owner: Value): CascadingDeletion | undefined {
       );
     },
   };
+}
+
+/** A revision reads "main@sha1:ID", or in old versions "main/ID". An attempt that fails may still have applied some objects. */
+function readAppliedRevisions(liveController: Value): AppliedRevisions {
+  const revisions = ["lastAppliedRevision", "lastAttemptedRevision"].flatMap((key) => stringAt(liveController, "status", key) ?? []);
+  return { tool: "Flux", commitIds: revisions.flatMap((revision) => revision.split(/[:/]/).slice(-1)) };
 }

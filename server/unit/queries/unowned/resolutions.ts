@@ -23,7 +23,6 @@ import type { TextsByPath } from "../../builds/fixes/leave/candidate.ts";
 import type { LocatedObject } from "../../openFiles/openFile.ts";
 import { getPlanFileName } from "../../plan/fragment.ts";
 import type { FileEdits, UnitRemoval } from "../../types/unowned.ts";
-import { createCommitComparer } from "../lastCommit.ts";
 import { collectUnrenderedTexts, type FixScope, toFileEdits } from "../leaveFields.ts";
 import { findSourceFile } from "../sourceFiles.ts";
 import { listEditedTexts, simulateEditedFile } from "./editedTexts.ts";
@@ -90,15 +89,11 @@ export async function resolveConflicts(
 ): Promise<Pick<UnitRemoval, "resolutions" | "files">> {
   const isRemoved = ({ row, field }: OfferedRow): boolean =>
     removal.fields.some(({ state, object, path }) => state === "ticked" && object === row.object && isAtOrBelow(field.path, path));
-  const { file, build } = scope;
-  const differsFromCommit = createCommitComparer(file, build);
-  // A rendering has no history of its own, so an item that the user has just removed looks like one that another manager added.
-  const mayUndoEdit = async ({ snapshot, object, field }: OfferedRow): Promise<boolean> =>
-    build !== undefined && (await differsFromCommit(snapshot, file.parts.indexOf(object.yamlDocument), field.path)) === true;
+  const { build } = scope;
   const chosen: OfferedRow[] = [];
   for (const resolution of offered) {
     const { id, fieldId, state } = resolution.row;
-    const isTicked = tickedIds?.includes(id) ?? (state === "ticked" && !(await mayUndoEdit(resolution)));
+    const isTicked = tickedIds?.includes(id) ?? state === "ticked";
     if (isTicked && !isRemoved(resolution) && !chosen.some(({ row }) => row.fieldId === fieldId)) chosen.push(resolution);
   }
   const { files, refusals } = await (build === undefined

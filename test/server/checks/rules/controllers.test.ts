@@ -10,6 +10,7 @@ import type { ApplyStep } from "../../../../server/repository/deployers/unitRun.
 import { printJson } from "../../../../shared/fieldpath/json.ts";
 import { fromPlainJson } from "../../../../shared/fieldpath/value.ts";
 import { decodeLiveObject, type Snapshot } from "../../../../shared/ownership/snapshot.ts";
+import { shallowHistoryOf } from "../../../support/commitHistory.ts";
 import { readFixture } from "../../../support/fixture.ts";
 import { startSession } from "../../../support/session.ts";
 
@@ -50,7 +51,7 @@ test.each([
   ["keda", "manager=ci", /^Remove the line to keep 0$/],
 ])("leaving an edited value to %s, as %s, says how to keep the edit if it can last", (manager, applier, advice) => {
   const committed = fromPlainJson({ spec: { replicas: 1 } });
-  const [firstAdvice] = findFirstAdviceAndFix({ ...createReplicaConflict(applier, manager), committed: () => [committed] });
+  const [firstAdvice] = findFirstAdviceAndFix({ ...createReplicaConflict(applier, manager), committed: shallowHistoryOf([committed]) });
   expect(firstAdvice).toMatch(advice);
 });
 
@@ -59,14 +60,14 @@ test.each([
   ["keda", "Remove replicas from the file (0 stays; 1 in a new cluster)", true],
 ])("the fix that leaves an edited value to %s says whether it drops an edit that could last", (manager, title, preferred) => {
   const committed = fromPlainJson({ spec: { replicas: 1 } });
-  const snapshot = { ...createReplicaConflict("manager=ci", manager), committed: () => [committed] };
+  const snapshot = { ...createReplicaConflict("manager=ci", manager), committed: shallowHistoryOf([committed]) };
   const [finding = expect.unreachable()] = checkSnapshot(snapshot);
   expect(listSimulatedFixes({ ...finding, snapshot })[0]).toMatchObject({ title, preferred });
 });
 
 test("the advice on an edited value names force only where it can be withheld", () => {
   const committed = fromPlainJson({ spec: { replicas: 1 } });
-  const [finding] = checkSnapshot({ ...createReplicaConflict("manager=ci", "db-operator"), committed: () => [committed] });
+  const [finding] = checkSnapshot({ ...createReplicaConflict("manager=ci", "db-operator"), committed: shallowHistoryOf([committed]) });
   for (const text of [finding?.removalResult, finding?.adviceWithoutForce]) expect(text).toMatch(/drops your edit: to keep it, configure/);
 });
 
@@ -156,7 +157,7 @@ spec:
   ignoreDifferences: [{group: networking.istio.io, kind: VirtualService, managedFieldsManagers: [${manager}]}]
 `);
   const history = committed.map((manifest) => fromPlainJson(JSON.parse(JSON.stringify(manifest))));
-  return checkSnapshot({ ...snapshot, committed: () => history }).flatMap(({ code, severity, message }) =>
+  return checkSnapshot({ ...snapshot, committed: shallowHistoryOf(history) }).flatMap(({ code, severity, message }) =>
     code.startsWith("ignored-") ? `${severity} ${message}` : [],
   );
 }

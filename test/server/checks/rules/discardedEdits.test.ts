@@ -1,8 +1,10 @@
 /** An ignore rule that keeps the live value: when the difference is reported as an edit, and when it is what the rule is for. */
+
 import { expect, test } from "vitest";
 import { checkSnapshot } from "../../../../server/checks/rules/check.ts";
 import { fromPlainJson } from "../../../../shared/fieldpath/value.ts";
 import type { Snapshot } from "../../../../shared/ownership/snapshot.ts";
+import { shallowHistoryOf } from "../../../support/commitHistory.ts";
 import { readFixture } from "../../../support/fixture.ts";
 
 const createDeployment = (replicas: number, args: string): object => ({
@@ -58,7 +60,7 @@ ${lastApplied ? deployers.argo : deployers.flux}
 `);
   const history = committed.map((state) => fromPlainJson(JSON.parse(JSON.stringify(createDeployment(...state)))));
   return snapshots
-    .flatMap((snapshot: Snapshot) => checkSnapshot({ ...snapshot, committed: () => history }))
+    .flatMap((snapshot: Snapshot) => checkSnapshot({ ...snapshot, committed: shallowHistoryOf(history) }))
     .flatMap(({ code, severity, detail }) => (code === "ignored-field" ? `${severity} ${/replicas|args/.exec(detail)}` : []));
 }
 

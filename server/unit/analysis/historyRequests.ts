@@ -1,0 +1,39 @@
+/** Decides what to read from Git. Only an object with a finding about another manager's field is worth running git, or rendering, for. */
+
+import type { Finding } from "../../../shared/ownership/finding.ts";
+import { findHistoryRequest } from "../../../shared/ownership/history/fieldBase.ts";
+import type { HistoryRequest } from "../../../shared/ownership/history/model.ts";
+import { isSimulated, type Snapshot } from "../../../shared/ownership/snapshot.ts";
+
+/** The findings whose words or fixes depend on what the user changed. */
+const codesNeedingBase: ReadonlySet<string> = new Set([
+  "apply-conflict",
+  "contested-field",
+  "edited-by-hand",
+  "ignored-edit",
+  "ignored-field",
+  "image-rollback",
+  "lost-item",
+  "replaces-list",
+  "takes-over",
+]);
+
+export function needsBase({ code }: Finding): boolean {
+  return codesNeedingBase.has(code);
+}
+
+/** Undefined if there is no object, so that not even the commits need to be listed. */
+export function requestHistory(snapshots: readonly Snapshot[]): HistoryRequest | undefined {
+  // A simulated cluster was made from a rendering, and no commit has been deployed to it.
+  const deployed = snapshots.filter(({ rendered, live }) => rendered === undefined || !isSimulated(live));
+  return combineRequests(deployed.map(findHistoryRequest));
+}
+
+export function combineRequests(requests: readonly (HistoryRequest | undefined)[]): HistoryRequest | undefined {
+  const present = requests.filter((request) => request !== undefined);
+  if (present.length <= 1) return present[0];
+  return {
+    versions: [...new Set(present.flatMap(({ versions }) => versions))],
+    origins: [...new Set(present.flatMap(({ origins }) => origins))],
+  };
+}

@@ -1,0 +1,194 @@
+/**
+ * Holds what has been read from Git for each plain file and unit, and reads more on request. A plain file costs two processes.
+ * Invariant: every request is answered, if only with "unreadable", so that asking until nothing is missing comes to an end.
+ */
+
+import { getOrCompute, memoize } from "../../../shared/fieldpath/collections.ts";
+import type { CommitHistory, CommittedVersion, HistoryRequest } from "../../../shared/ownership/history/model.ts";
+import type { GraphInput } from "../../io/caching/graph.ts";
+import { LRUCache } from "../../io/caching/lruCache.ts";
+import { findStats, type GitHistory, type MergeCheck, openGitHistory, readTextFile } from "../../io/files/public.ts";
+import type { RenderedUnit } from "../../repository/catalog/public.ts";
+import type { VersionedId } from "../../repository/deployers/public.ts";
+import type { OpenFile } from "../openFiles/openFile.ts";
+import { type CommittedObjects, createFileSource, createUnitSource, unreadableObjects, type VersionSource } from "./committedVersions.ts";
+import type { SessionEnvironment } from "./environment.ts";
+
+export interface CommitStore {
+  /** Undefined until `read` has finished, and outside Git. It keeps its identity until more has been read. */
+  getHistory(file: OpenFile, id: VersionedId): CommitHistory | undefined;
+  /** Whether `read` has something to do. */
+  lacks(file: OpenFile, request: HistoryRequest): boolean;
+  /** `build` is the rendering that `file` shows, if any. */
+  read(file: OpenFile, request: HistoryRequest, build: RenderedUnit | undefined): Promise<void>;
+  /** Makes the next `read` ask Git again. The old answers stay until then. */
+  expire(): void;
+  onFileClosed(): void;
+}
+
+/** One listing of the commits, with the versions that have been read since. */
+interface Reading {
+  readonly source: VersionSource;
+  readonly git: GitHistory;
+  readonly trackedFiles: ReadonlySet<string>;
+  readonly savedAt: number | undefined;
+  readonly objectsByCommit: ReadonlyMap<string, CommittedObjects>;
+  readonly removesLinesByCommit: ReadonlyMap<string, boolean>;
+}
+
+interface Entry {
+  readonly published: GraphInput<Reading | undefined>;
+  readonly objectsByTexts: Map<string, CommittedObjects>;
+  /** The number of expiries before the last listing. */
+  listedAt: number | undefined;
+  pendingRead: Promise<void> | undefined;
+}
+
+/** The sessions of one run share their workspace. The editor's workspace outlives a change of branch, so its answers expire. */
+const getMergeChecks = memoize((_: SessionEnvironment["files"]) => new LRUCache<string, Promise<MergeCheck>>({ max: 64, ttl: 10_000 }));
+
+const maxKeptRenders = 8;
+
+export function createCommitStore({ graph, documentCache, config, files, openFiles, log }: SessionEnvironment): CommitStore {
+  let expiryCount = 0;
+  const createEntry = (): Entry => ({
+    published: graph.input<Reading | undefined>(undefined),
+    objectsByTexts: new Map(),
+    listedAt: undefined,
+    pendingRead: undefined,
+  });
+  const getFileEntry = memoize((_: OpenFile) => createEntry());
+  /** A unit's partial and temporary builds share its history. */
+  const entriesByUnit = new Map<string, Entry>();
+  const getUnitId = ({ rendered, unit }: OpenFile): string | undefined => (rendered === undefined ? undefined : unit?.id);
+
+  function getEntry(file: OpenFile): Entry {
+    const unitId = getUnitId(file);
+    return unitId === undefined ? getFileEntry(file) : getOrCompute(entriesByUnit, unitId, createEntry);
+  }
+
+  function lacks(file: OpenFile, { versions, origins }: HistoryRequest): boolean {
+    if (!config.get().trusted) return false;
+    const { listedAt, published } = getEntry(file);
+    if (listedAt !== expiryCount) return true;
+    const reading = published.get();
+    if (reading === undefined) return false;
+    return versions.some((id) => !reading.objectsByCommit.has(id)) || origins.some((id) => !reading.removesLinesByCommit.has(id));
+  }
+
+  async function startReading(file: OpenFile, request: HistoryRequest, build: RenderedUnit | undefined): Promise<Reading | undefined> {
+    const { objectsByTexts, published } = getEntry(file);
+    if (objectsByTexts.size > maxKeptRenders) objectsByTexts.clear();
+    const source = file.rendered === undefined ? createFileSource(documentCache, file) : build && createUnitSource(build, objectsByTexts);
+    if (source === undefined) return undefined;
+    const options = { roots: config.get().folders.map(({ path }) => path), env: process.env, mergeChecks: getMergeChecks(files) };
+    const git = await openGitHistory(source.root, [...source.texts.keys()], options);
+    if (git === undefined) return undefined;
+    const listedIds = git.commits.map(({ id }) => id);
+    const [lastId = ""] = listedIds;
+    // A unit's versions that were needed before are read again, so that its findings do not flicker.
+    const otherIds = source.readsAllVersions ? listedIds : (published.get()?.objectsByCommit.keys() ?? []);
+    const wantedIds = [...new Set([lastId, ...request.versions, ...otherIds])];
+    const commitIds = source.readsAllVersions ? wantedIds : wantedIds.slice(0, maxVersionsPerRead);
+    const textsByCommit = await git.readTexts(commitIds);
+    const lastTexts = textsByCommit.get(lastId);
+    if (lastTexts === undefined) return undefined;
+    const reading: Reading = {
+      source,
+      git,
+      trackedFiles: new Set(lastTexts.keys()),
+      savedAt: await findSaveTime(source.texts, lastTexts),
+      objectsByCommit: new Map(),
+      removesLinesByCommit: new Map(),
+    };
+    return addVersions(reading, commitIds, textsByCommit);
+  }
+
+  async function readMissing(file: OpenFile, request: HistoryRequest, build: RenderedUnit | undefined): Promise<void> {
+    const entry = getEntry(file);
+    const startedAt = expiryCount;
+    const known = entry.listedAt === startedAt ? entry.published.get() : undefined;
+    let reading: Reading | undefined;
+    try {
+      reading = await (known === undefined ? startReading(file, request, build) : continueReading(known, request));
+    } catch (error) {
+      log("warn", `${file.path ?? file.uri}: its commits could not be read: ${error instanceof Error ? error.name : "unknown error"}`);
+    }
+    entry.listedAt = startedAt;
+    entry.pendingRead = undefined;
+    entry.published.set(reading);
+  }
+
+  return {
+    lacks,
+    getHistory(file, id) {
+      const reading = getEntry(file).published.get();
+      return reading && getOrCompute(getHistoriesById(reading), id, () => toHistory(reading, id));
+    },
+    async read(file, request, build) {
+      if (!lacks(file, request)) return;
+      const entry = getEntry(file);
+      entry.pendingRead ??= readMissing(file, request, build);
+      await entry.pendingRead;
+    },
+    expire() {
+      expiryCount++;
+      getMergeChecks(files).clear();
+    },
+    onFileClosed() {
+      const openUnitIds = new Set(openFiles.listAll().map(getUnitId));
+      for (const unitId of entriesByUnit.keys()) if (!openUnitIds.has(unitId)) entriesByUnit.delete(unitId);
+    },
+  };
+}
+
+/** Git prints all of a unit's files for each version. */
+const maxVersionsPerRead = 6;
+
+async function continueReading(reading: Reading, { versions, origins }: HistoryRequest): Promise<Reading> {
+  const commitIds = versions.filter((id) => !reading.objectsByCommit.has(id));
+  const removesLinesByCommit = new Map(reading.removesLinesByCommit);
+  for (const id of origins) if (!removesLinesByCommit.has(id)) removesLinesByCommit.set(id, await reading.git.removesLines(id));
+  const textsByCommit = await reading.git.readTexts(commitIds.slice(0, maxVersionsPerRead));
+  return addVersions({ ...reading, removesLinesByCommit }, commitIds, textsByCommit);
+}
+
+async function addVersions(
+  reading: Reading,
+  commitIds: readonly string[],
+  textsByCommit: ReadonlyMap<string, ReadonlyMap<string, string>>,
+): Promise<Reading> {
+  const objectsByCommit = new Map(reading.objectsByCommit);
+  for (const id of commitIds) {
+    const texts = textsByCommit.get(id);
+    objectsByCommit.set(id, texts === undefined ? unreadableObjects : await reading.source.readVersion(texts, reading.trackedFiles));
+  }
+  return { ...reading, objectsByCommit };
+}
+
+const maxSavedFileBytes = 16 * 1024 * 1024;
+
+async function findSaveTime(texts: ReadonlyMap<string, string>, committedTexts: ReadonlyMap<string, string>): Promise<number | undefined> {
+  let savedAt: number | undefined;
+  for (const [file, text] of texts) {
+    if (committedTexts.get(file) === text) continue;
+    const stats = await findStats(file);
+    if (stats === undefined) continue;
+    if ((await readTextFile(file, maxSavedFileBytes).catch(() => undefined)) !== text) return undefined;
+    savedAt = Math.max(savedAt ?? 0, stats.mtimeMs);
+  }
+  return savedAt;
+}
+
+const getHistoriesById = memoize((_: Reading) => new Map<VersionedId, CommitHistory>());
+
+function toHistory({ git, savedAt, objectsByCommit, removesLinesByCommit }: Reading, id: VersionedId): CommitHistory {
+  const versionsByCommit = new Map<string, CommittedVersion | undefined>();
+  return {
+    commits: git.commits,
+    isComplete: git.isComplete,
+    savedAt,
+    findVersion: (commitId) => getOrCompute(versionsByCommit, commitId, () => objectsByCommit.get(commitId)?.(id)),
+    removesLines: (commitId) => removesLinesByCommit.get(commitId),
+  };
+}

@@ -1,0 +1,133 @@
+/** Turns the texts that a commit has of a file, or of a unit's inputs, into the objects that it would deploy. */
+
+import { createHash } from "node:crypto";
+import path from "node:path";
+import { getOrCompute } from "../../../shared/fieldpath/collections.ts";
+import type { Value } from "../../../shared/fieldpath/value.ts";
+import { readObjectKey } from "../../../shared/manifest/objectKey.ts";
+import type { CommittedVersion } from "../../../shared/ownership/history/model.ts";
+import { maskSecret } from "../../../shared/ownership/secrets.ts";
+import { hashWithProcessKey } from "../../io/files/processDigest.ts";
+import { findRepositoryRoot, findStats, isWithin } from "../../io/files/public.ts";
+import type { RenderedUnit } from "../../repository/catalog/public.ts";
+import { getVersionedId, type VersionedId } from "../../repository/deployers/public.ts";
+import { type DocumentCache, withoutUnusedNamespace } from "../openFiles/documentCache.ts";
+import { type OpenFile, splitIntoDocuments } from "../openFiles/openFile.ts";
+
+/** The objects of one commit. */
+export type CommittedObjects = (id: VersionedId) => CommittedVersion;
+
+export const unreadableObjects: CommittedObjects = () => ({ manifest: undefined, isExact: false });
+
+/** A plain file or a unit, as far as Git records it. */
+export interface VersionSource {
+  readonly root: string;
+  /** The current texts of its files in the repository. */
+  readonly texts: ReadonlyMap<string, string>;
+  /** Whether a version is so cheap that all are read at once. */
+  readonly readsAllVersions: boolean;
+  /** `trackedFiles`: those that the last commit has. Returns `unreadableObjects` once the source has used up its limits. */
+  readVersion(texts: ReadonlyMap<string, string>, trackedFiles: ReadonlySet<string>): Promise<CommittedObjects>;
+}
+
+/** A commit is parsed in one go, which would take too long for a larger file. */
+const maxFileLength = 200_000;
+const maxParsedLength = 4 * maxFileLength;
+
+export function createFileSource(documentCache: DocumentCache, file: OpenFile): VersionSource | undefined {
+  const { path: filePath, text } = file;
+  const root = filePath === undefined ? undefined : findRepositoryRoot(path.dirname(filePath));
+  if (filePath === undefined || root === undefined || text.length > maxFileLength) return undefined;
+  // Most documents are the same in all versions, and are parsed only once.
+  const documentsByText = new Map(file.earlierParts[0]?.map((document) => [document.text, document]));
+  let parsedLength = 0;
+  return {
+    root,
+    texts: new Map([[filePath, text]]),
+    readsAllVersions: true,
+    async readVersion(texts) {
+      const ownDocuments = splitIntoDocuments(texts.get(filePath) ?? "", [], false);
+      for (const document of ownDocuments) if (!documentsByText.has(document.text)) parsedLength += document.text.length;
+      if (parsedLength > maxParsedLength) return unreadableObjects;
+      const documents = ownDocuments.map((document) => getOrCompute(documentsByText, document.text, () => document));
+      return (id) => {
+        const manifest = documentCache.findObjectValues(documents, id).at(-1);
+        if (manifest !== undefined) return { manifest, isExact: true };
+        const isBroken = documents.some((document) => documentCache.summary(document).kind === "broken");
+        return isBroken ? unreadableObjects(id) : { manifest: null, isExact: true };
+      };
+    },
+  };
+}
+
+const maxUnitFiles = 2_000;
+const maxRenders = 4;
+/** No further render starts once the earlier ones have taken this long. */
+const maxRenderingMs = 20_000;
+
+/** `objectsByTexts` outlives the source, so that the same texts are rendered once. */
+export function createUnitSource(build: RenderedUnit, objectsByTexts: Map<string, CommittedObjects>): VersionSource | undefined {
+  const root = findRepositoryRoot(path.dirname(build.unit.declaredAt.file));
+  if (root === undefined) return undefined;
+  const currentTexts = new Map([...build.rendering.files].filter(([file]) => path.isAbsolute(file) && isWithin(file, root)));
+  if (currentTexts.size > maxUnitFiles) return undefined;
+  // A partial build lacks objects, and one that typing has patched is only an estimate.
+  const isRenderingCurrent = !build.omittedObjectCount && !build.rendering.hasPendingEdits;
+  let renderCount = 0;
+  let renderingMs = 0;
+
+  async function render(texts: ReadonlyMap<string, string>): Promise<RenderedUnit | undefined> {
+    if (isRenderingCurrent && [...texts].every(([file, text]) => currentTexts.get(file) === text)) return build;
+    if (renderCount++ >= maxRenders || renderingMs > maxRenderingMs) return undefined;
+    const startedAt = performance.now();
+    const rendered = await build.renderEdited({ texts, trace: "objects" });
+    renderingMs += performance.now() - startedAt;
+    return rendered;
+  }
+
+  return {
+    root,
+    texts: currentTexts,
+    readsAllVersions: false,
+    async readVersion(committedTexts, trackedFiles) {
+      // A render cannot do without a file that is on disk, so one that was added later is emptied.
+      const texts = new Map([...[...trackedFiles].map((file): [string, string] => [file, ""]), ...committedTexts]);
+      const key = createHash("sha256")
+        .update(JSON.stringify([...texts]))
+        .digest("hex");
+      const known = objectsByTexts.get(key);
+      if (known !== undefined) return known;
+      const rendered = await render(texts);
+      if (rendered === undefined) return unreadableObjects;
+      const isExact = hasSameDependencies(texts, currentTexts) && (await usesOnlyCommittedInputs(rendered, root, texts));
+      const objects = indexObjects(rendered, isExact);
+      objectsByTexts.set(key, objects);
+      return objects;
+    },
+  };
+}
+
+/** Subcharts are taken from the disk, where they match today's Chart.yaml. */
+function hasSameDependencies(texts: ReadonlyMap<string, string>, currentTexts: ReadonlyMap<string, string>): boolean {
+  const readDependencies = (text = ""): string | undefined => text.split(/^(?=\w)/m).find((entry) => entry.startsWith("dependencies:"));
+  const chartFiles = [...texts.keys()].filter((file) => path.basename(file) === "Chart.yaml");
+  return chartFiles.every((file) => readDependencies(texts.get(file)) === readDependencies(currentTexts.get(file)));
+}
+
+async function usesOnlyCommittedInputs(rendered: RenderedUnit, root: string, texts: ReadonlyMap<string, string>): Promise<boolean> {
+  const { unit, release, rendering } = rendered;
+  // Git does not record the flags of a command.
+  if (unit.declaration === undefined && release !== undefined && release.flags.length > 0) return false;
+  // A file that is not on disk was generated from the others.
+  for (const file of rendering.files.keys())
+    if (!texts.has(file) && isWithin(file, root) && (await findStats(file)) !== undefined) return false;
+  return true;
+}
+
+function indexObjects({ rendering }: RenderedUnit, isExact: boolean): CommittedObjects {
+  const isWhole = rendering.refusal === undefined && !rendering.leftOut?.length && !rendering.mayBeIncomplete;
+  const manifestsById = new Map<VersionedId, Value>();
+  for (const { value } of rendering.objects)
+    manifestsById.set(getVersionedId(withoutUnusedNamespace(readObjectKey(value))), maskSecret(value, hashWithProcessKey));
+  return (id) => ({ manifest: manifestsById.get(id) ?? (isWhole ? null : undefined), isExact });
+}

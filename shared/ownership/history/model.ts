@@ -1,0 +1,48 @@
+/** What Git knows of one object: the commits of its file or unit, and its manifest in each. */
+
+import type { Value } from "../../fieldpath/value.ts";
+
+export interface Commit {
+  readonly id: string;
+  /** Milliseconds since the epoch. A rebase or an amendment keeps `authoredAt`, so the content may have been applied since then. */
+  readonly authoredAt: number;
+  readonly committedAt: number;
+  /** Whether the default branch has the commit. Any other may never have been deployed. */
+  readonly isMerged: boolean;
+  readonly isRoot: boolean;
+}
+
+export interface CommittedVersion {
+  /** Null if the commit lacks the object. Undefined if the commit cannot be read or rendered. */
+  readonly manifest: Value | undefined;
+  /** False if an input that Git does not record was taken as it is today, such as an ignored file or a flag. */
+  readonly isExact: boolean;
+}
+
+export interface CommitHistory {
+  /** The commits that changed the file or the unit's inputs, newest first. */
+  readonly commits: readonly Commit[];
+  /** False in a shallow clone, and if older commits were left out. */
+  readonly isComplete: boolean;
+  /** When the uncommitted changes were saved. Undefined if there are none, or if some are unsaved. */
+  readonly savedAt: number | undefined;
+  /** Undefined until the commit has been read. */
+  findVersion(commitId: string): CommittedVersion | undefined;
+  /** Whether a commit removes lines from any manifest, as one that moves an object does. Undefined until Git has been asked. */
+  removesLines(commitId: string): boolean | undefined;
+}
+
+/** The commits that a controller has applied last: the one that succeeded, and one that it has attempted since. */
+export interface AppliedRevisions {
+  /** "Flux", "Argo CD" */
+  readonly tool: string;
+  readonly commitIds: readonly string[];
+}
+
+/** What must still be read from Git to find an object's base. */
+export interface HistoryRequest {
+  /** The commits whose version is needed, the most important first. */
+  readonly versions: readonly string[];
+  /** The commits of which `removesLines` is asked. */
+  readonly origins: readonly string[];
+}

@@ -1,0 +1,417 @@
+/** Who changed a field, from a real Git repository and a saved live object. Times are seconds after the deployer's last write. */
+import { execFileSync } from "node:child_process";
+import { readFileSync, rmSync, utimesSync } from "node:fs";
+import path from "node:path";
+import { pathToFileURL } from "node:url";
+import { describe, expect, onTestFinished, test } from "vitest";
+import { stringify } from "yaml";
+import { readSettings } from "../../../../server/editor/lsp/editorSettings.ts";
+import { createWorkspaceFiles } from "../../../../server/io/files/files.ts";
+import { createCatalog } from "../../../../server/repository/catalog/catalog.ts";
+import { listObjects } from "../../../../server/unit/analysis/fileObjects.ts";
+import { createUnitSession } from "../../../../server/unit/session/session.ts";
+import { printJson } from "../../../../shared/fieldpath/json.ts";
+import { fieldPath } from "../../../../shared/fieldpath/pathElement.ts";
+import { findAuthorship } from "../../../../shared/ownership/authorship.ts";
+import { getUpToDateLiveObject } from "../../../../shared/ownership/snapshot.ts";
+import { valueAtPath } from "../../../../shared/typed/atPath.ts";
+import { cli } from "../../../support/cli.ts";
+import { folderWith } from "../../../support/folder.ts";
+
+const writeTime = Date.parse("2026-01-10T12:00:00Z");
+const minute = 60;
+const day = 24 * 60 * minute;
+const toTimestamp = (seconds: number): string => new Date(writeTime + seconds * 1000).toISOString().replace(".000", "");
+
+type Files = Readonly<Record<string, string>>;
+
+/** A Role with one rule for each of the resources, which are separated by spaces. */
+function createRole(resources: string, team = "a") {
+  return {
+    apiVersion: "rbac.authorization.k8s.io/v1",
+    kind: "Role",
+    metadata: { name: "reader", namespace: "shop", labels: { team } },
+    rules: resources.split(" ").map((resource) => ({ apiGroups: [""], resources: [resource], verbs: ["get"] })),
+  };
+}
+
+const printRole = (resources: string, team?: string): string => stringify(createRole(resources, team));
+const roleFile = (resources: string, team?: string): Files => ({ "role.yaml": printRole(resources, team) });
+
+const ownedLabel = { "f:metadata": { "f:labels": { "f:team": {} } } };
+const ownedRules = { "f:rules": {} };
+
+function createEntry(manager: string, operation: string, seconds: number, fieldsV1: object): object {
+  return { manager, operation, apiVersion: "rbac.authorization.k8s.io/v1", time: toTimestamp(seconds), fieldsType: "FieldsV1", fieldsV1 };
+}
+
+const handEdit = createEntry("kubectl-edit", "Update", 10 * minute, ownedRules);
+
+function printLiveRole(resources: string, managedFields = [createEntry("ci", "Apply", 0, ownedLabel), handEdit], labels = {}): string {
+  const role = createRole(resources);
+  const metadata = { ...role.metadata, labels: { team: "a", ...labels }, uid: "1", creationTimestamp: toTimestamp(0), managedFields };
+  return stringify({ ...role, metadata });
+}
+
+function createRepository(liveText: string) {
+  const { root, write } = folderWith({ "live/role.yaml": liveText, ".gitignore": "live\n" });
+  const git = (args: readonly string[], dates = {}): string => {
+    const env = { ...process.env, GIT_CONFIG_GLOBAL: "/dev/null", GIT_CONFIG_SYSTEM: "/dev/null", ...dates };
+    const identity = ["-c", "user.name=Tester", "-c", "user.email=tester@example.org", "-c", "maintenance.auto=false"];
+    return execFileSync("git", [...identity, ...args], { cwd: root, env, encoding: "utf8", stdio: "pipe" }).trim();
+  };
+  const toDates = (seconds: number, authored = seconds) => ({
+    GIT_COMMITTER_DATE: toTimestamp(seconds),
+    GIT_AUTHOR_DATE: toTimestamp(authored),
+  });
+  const save = (files: Files): void => {
+    for (const [name, text] of Object.entries(files)) write(name, text);
+  };
+  git(["init", "--quiet", "--initial-branch=main"]);
+  return {
+    root,
+    git,
+    save,
+    merge: (seconds: number, branch: string) => git(["merge", "--no-ff", "-m", "Merge", branch], toDates(seconds)),
+    /** Returns the commit's id. */
+    commit(seconds: number, files: Files, authored = seconds): string {
+      save(files);
+      git(["add", "--all"]);
+      git(["commit", "--quiet", "--allow-empty", "-m", "a change"], toDates(seconds, authored));
+      return git(["rev-parse", "HEAD"]);
+    },
+  };
+}
+
+type Repository = ReturnType<typeof createRepository>;
+
+interface SessionChoices {
+  readonly name?: string;
+  readonly manager?: string;
+  readonly trusted?: boolean;
+  readonly keepsFresh?: boolean;
+  readonly debounceMs?: number;
+}
+
+function openFile(root: string, { name = "role.yaml", manager = "ci", trusted = true, ...options }: SessionChoices = {}) {
+  const files = createWorkspaceFiles({ roots: [root], liveGlobs: [], isSavedTimeoutMs: 60_000 });
+  const apply = manager === "" ? {} : { apply: { manager, with: "server-side" } };
+  const session = createUnitSession({
+    settings: readSettings({ live: { files: ["live/**"] }, cluster: { connect: "off" }, ...apply }),
+    trusted,
+    files,
+    renderings: createCatalog(files),
+    now: () => writeTime + 30 * day * 1000,
+    debounceMs: 0,
+    diskTimeoutMs: 60_000,
+    ...options,
+  });
+  onTestFinished(() => session.dispose());
+  session.open({ uri: name, path: path.join(root, name), text: readFileSync(path.join(root, name), "utf8"), version: 1 });
+
+  /** The authorship of `rules`, as far as it is known now. */
+  function readAuthorship() {
+    const { analysis, builds, sources } = session.queryContext;
+    const file = sources.openFiles.get(name) ?? expect.unreachable();
+    const [object = expect.unreachable()] = listObjects(analysis, builds.getBuild(file)?.file ?? file);
+    const snapshot = analysis.getSnapshot(object) ?? expect.unreachable();
+    const rules = fieldPath("rules");
+    const live = valueAtPath(getUpToDateLiveObject(snapshot.live), rules, snapshot.kind.type);
+    const sent = valueAtPath(snapshot.object.value, rules, snapshot.kind.type);
+    const { merged, ...authorship } = findAuthorship(snapshot, { path: rules, live, sent });
+    const mergedRules: { resources: string[] }[] = JSON.parse(printJson(merged ?? []));
+    return { ...authorship, merged: mergedRules.map(({ resources }) => resources.join()).join(" ") };
+  }
+  return { session, readAuthorship };
+}
+
+async function judge({ root }: Pick<Repository, "root">, choices: SessionChoices = {}) {
+  const { session, readAuthorship } = openFile(root, choices);
+  await session.waitForLiveReads(choices.name ?? "role.yaml");
+  return readAuthorship();
+}
+
+describe("somebody has revoked the rule for secrets", () => {
+  const applied = roleFile("pods secrets");
+  const edited = roleFile("pods secrets services");
+  const revoked = (): Repository => createRepository(printLiveRole("pods"));
+
+  test("the file is as it was committed before the apply", async () => {
+    const repository = revoked();
+    repository.commit(-9 * day, roleFile("pods"));
+    const id = repository.commit(-minute, applied);
+    expect(await judge(repository)).toEqual({ changedBy: "them", evidence: `commit ${id.slice(0, 7)}`, hasOwnEdit: false, merged: "pods" });
+  });
+
+  test.each<[string, (repository: Repository) => void]>([
+    ["is not committed", ({ save }) => save(edited)],
+    ["was committed later", ({ commit }) => commit(2 * day, edited)],
+    [
+      "lies behind many later commits",
+      ({ commit }) => {
+        for (const team of "bcdefg") commit(2 * day, roleFile("pods secrets services", team));
+      },
+    ],
+    [
+      "was made before the apply, on a branch that was merged after it",
+      ({ commit, git, merge }) => {
+        git(["checkout", "-b", "feature"]);
+        commit(-30, edited);
+        git(["checkout", "main"]);
+        merge(2 * day, "feature");
+      },
+    ],
+  ])("the rule stays revoked beside an edit that %s", async (_, edit) => {
+    const repository = revoked();
+    repository.commit(-minute, applied);
+    edit(repository);
+    expect(await judge(repository)).toMatchObject({ changedBy: "both-apart", hasOwnEdit: true, merged: "pods services" });
+  });
+
+  test.each<[string, (repository: Repository) => void]>([
+    ["committed in the second of the apply", ({ commit }) => commit(0, edited)],
+    ["committed before the other's write", ({ commit }) => commit(5 * minute, edited)],
+    ["made before the apply and rebased after it", ({ commit }) => commit(2 * day, edited, -30)],
+    [
+      "saved before the apply and never committed",
+      ({ root, save }) => {
+        save(edited);
+        utimesSync(path.join(root, "role.yaml"), new Date(toTimestamp(-30)), new Date(toTimestamp(-30)));
+      },
+    ],
+    [
+      "committed before the apply on a branch that is not merged",
+      ({ commit, git }) => {
+        git(["checkout", "-b", "feature"]);
+        commit(-30, edited);
+      },
+    ],
+    [
+      "committed before the apply and never pushed",
+      ({ commit, git }) => {
+        git(["update-ref", "refs/remotes/origin/main", "HEAD"]);
+        commit(-30, edited);
+      },
+    ],
+  ])("an edit that was %s may have been applied", async (_, edit) => {
+    const repository = revoked();
+    repository.commit(-minute, applied);
+    edit(repository);
+    expect(await judge(repository)).toMatchObject({ changedBy: "unknown", evidence: undefined });
+  });
+
+  test("a commit that is nearer to the apply than the one before may record it", async () => {
+    const repository = revoked();
+    repository.commit(-9 * day, applied);
+    repository.commit(60 * minute, edited);
+    expect(await judge(repository)).toMatchObject({ changedBy: "unknown" });
+  });
+
+  test.each([-30, 0, 5 * minute])("a commit at %i s was not applied if it contradicts a field that the deployer owns", async (seconds) => {
+    const repository = revoked();
+    repository.commit(-minute, applied);
+    repository.commit(seconds, roleFile("pods secrets services", "b"));
+    expect(await judge(repository)).toMatchObject({ changedBy: "both-apart", merged: "pods services" });
+  });
+
+  test("a commit after an apply of uncommitted changes may hold a further edit", async () => {
+    const repository = revoked();
+    repository.commit(-minute, roleFile("pods secrets", "old"));
+    repository.commit(30, edited);
+    expect(await judge(repository)).toMatchObject({ changedBy: "unknown" });
+  });
+
+  test.each<[string, Files]>([
+    ["as the first commit", {}],
+    ["after other commits", { "README.md": "Roles\n" }],
+  ])("a line that never changed is theirs, although it was committed after the apply %s", async (_, earlierFiles) => {
+    const repository = revoked();
+    if (Object.keys(earlierFiles).length > 0) repository.commit(-day, earlierFiles);
+    repository.commit(3 * day, applied);
+    expect(await judge(repository)).toMatchObject({ changedBy: "them", merged: "pods" });
+  });
+
+  test("a line that never changed is theirs, although a pipeline changes another field of each commit", async () => {
+    const repository = revoked();
+    repository.commit(-minute, roleFile("pods secrets", "set-by-pipeline"));
+    expect(await judge(repository)).toMatchObject({ changedBy: "them", evidence: "every commit" });
+  });
+
+  test("the history of a moved file does not start with the move", async () => {
+    const repository = revoked();
+    repository.commit(-minute, { "old.yaml": printRole("pods secrets") });
+    rmSync(path.join(repository.root, "old.yaml"));
+    repository.commit(3 * day, edited);
+    expect(await judge(repository)).toMatchObject({ changedBy: "unknown" });
+  });
+
+  test.each([-30, 3 * day])("a shallow clone of a commit at %i s proves nothing", async (seconds) => {
+    const repository = revoked();
+    repository.commit(-minute, applied);
+    repository.commit(seconds, edited);
+    repository.git(["clone", "--depth=1", pathToFileURL(repository.root).href, "clone"]);
+    repository.save({ "clone/live/role.yaml": printLiveRole("pods") });
+    expect(await judge({ root: path.join(repository.root, "clone") })).toMatchObject({ changedBy: "unknown", hasOwnEdit: false });
+  });
+
+  test("an untrusted workspace reads no commit", async () => {
+    const repository = revoked();
+    repository.commit(-minute, applied);
+    expect(await judge(repository, { trusted: false })).toMatchObject({ changedBy: "unknown", merged: "pods secrets" });
+  });
+
+  test("the editor answers before Git has, and again afterwards", async () => {
+    const repository = revoked();
+    repository.commit(-minute, applied);
+    const { session, readAuthorship } = openFile(repository.root, { keepsFresh: true });
+    await session.queryContext.getUpToDateFile("role.yaml", true);
+    expect(readAuthorship().changedBy).toBe("unknown");
+    await new Promise<void>((resolve) => session.onRefresh(() => readAuthorship().changedBy === "them" && resolve()));
+    session.change("role.yaml", printRole("pods secrets services"), 2);
+    await session.queryContext.getUpToDateFile("role.yaml", true);
+    expect(readAuthorship()).toMatchObject({ changedBy: "both-apart", merged: "pods services" });
+  });
+
+  test("fix --keep-live takes the rule out of an unchanged file, and spares a committed edit", async () => {
+    const repository = revoked();
+    const keepLive = () => cli("fix --keep-live -f role.yaml --live live --field-manager ci --server-side", { cwd: repository.root });
+    repository.commit(-minute, applied);
+    expect(Object.values(await keepLive()).join()).toMatch(/^- +- secrets$/m);
+    repository.commit(2 * day, edited);
+    expect(Object.values(await keepLive()).join()).toContain("may undo your own edit");
+  });
+
+  describe("in an overlay", () => {
+    const kustomization = (patches: string): string => `resources: [../base]\n${patches}`;
+    const overlay = {
+      "base/kustomization.yaml": "resources: [role.yaml]\n",
+      "base/role.yaml": printRole("pods secrets"),
+      "prod/kustomization.yaml": kustomization(""),
+    };
+    const patch = {
+      "prod/kustomization.yaml": kustomization("patches: [{path: patch.yaml}]\n"),
+      "prod/patch.yaml": printRole("pods secrets services"),
+    };
+    const choices = { name: "prod/kustomization.yaml" };
+
+    test.each<[string, (repository: Repository) => void, string]>([
+      ["no edit", () => undefined, "them pods"],
+      ["a new patch", ({ save }) => save(patch), "both-apart pods services"],
+      ["a committed patch", ({ commit }) => commit(2 * day, patch), "both-apart pods services"],
+      ["an edit of the base", ({ commit }) => commit(2 * day, { "base/role.yaml": printRole("secrets") }), "both-apart "],
+    ])("with %s", async (_, edit, expected) => {
+      const repository = revoked();
+      repository.commit(-minute, overlay);
+      edit(repository);
+      const { changedBy, merged } = await judge(repository, choices);
+      expect(`${changedBy} ${merged}`).toBe(expected);
+    });
+
+    test("a commit whose patch has been deleted since cannot be rendered", async () => {
+      const repository = revoked();
+      repository.commit(-minute, { ...overlay, ...patch });
+      rmSync(path.join(repository.root, "prod/patch.yaml"));
+      repository.commit(2 * day, overlay);
+      expect(await judge(repository, choices)).toMatchObject({ changedBy: "unknown" });
+    });
+  });
+
+  const fluxLabels = { "kustomize.toolkit.fluxcd.io/name": "app", "kustomize.toolkit.fluxcd.io/namespace": "flux-system" };
+  const kustomization = {
+    apiVersion: "kustomize.toolkit.fluxcd.io/v1",
+    kind: "Kustomization",
+    metadata: { name: "app", namespace: "flux-system" },
+    spec: { path: "./app", interval: "5m", prune: false, sourceRef: { kind: "GitRepository", name: "flux-system" } },
+  };
+  const application = {
+    apiVersion: "argoproj.io/v1alpha1",
+    kind: "Application",
+    metadata: { name: "app", namespace: "argocd" },
+    spec: {
+      project: "default",
+      source: { repoURL: "https://git.example.org/shop.git", path: "app" },
+      destination: { server: "https://kubernetes.default.svc", namespace: "shop" },
+      syncPolicy: { syncOptions: ["ServerSideApply=true"] },
+    },
+  };
+
+  describe.each([
+    ["Flux", "kustomize-controller", kustomization, fluxLabels, (id: string) => ({ lastAppliedRevision: `main@sha1:${id}` })],
+    [
+      "Argo CD",
+      "argocd-controller",
+      application,
+      { "app.kubernetes.io/instance": "app" },
+      (id: string) => ({ history: [{ revision: id }] }),
+    ],
+  ])("under %s", (tool, manager, controller, labels, createStatus) => {
+    /** The edit is older than the last write, and only the controller's status shows that it was not applied. */
+    async function judgeWithStatus(getStatus: (appliedId: string, editId: string) => object) {
+      const repository = createRepository(printLiveRole("pods", [createEntry(manager, "Apply", 0, ownedLabel), handEdit], labels));
+      repository.git(["remote", "add", "origin", "https://git.example.org/shop.git"]);
+      const id = repository.commit(-minute, { "app/role.yaml": printRole("pods secrets"), "deployers/app.yaml": stringify(controller) });
+      const editId = repository.commit(-30, { "app/role.yaml": printRole("pods secrets services") });
+      const metadata = { ...controller.metadata, uid: "2", managedFields: [] };
+      repository.save({ "live/app.yaml": stringify({ ...controller, metadata, status: getStatus(id, editId) }) });
+      return { id, authorship: await judge(repository, { name: "app/role.yaml", manager: "" }) };
+    }
+
+    test("the applied revision is the base", async () => {
+      const { id, authorship } = await judgeWithStatus(createStatus);
+      const evidence = `commit ${id.slice(0, 7)}, which ${tool} applied`;
+      expect(authorship).toEqual({ changedBy: "both-apart", evidence, hasOwnEdit: true, merged: "pods services" });
+    });
+
+    test("a failed attempt may have applied the edit", async () => {
+      const { authorship } = await judgeWithStatus((id, editId) => ({
+        ...createStatus(id),
+        lastAttemptedRevision: `main@sha1:${editId}`,
+        operationState: { phase: "Failed", syncResult: { revision: editId } },
+      }));
+      expect(authorship).toMatchObject({ changedBy: "unknown" });
+    });
+  });
+});
+
+describe("managedFields", () => {
+  const formerDeployer = createEntry("helm", "Update", 0, { ...ownedLabel, ...ownedRules });
+
+  test("a value that the deployer still shares is the base, without Git", async () => {
+    const entries = [createEntry("ci", "Apply", 0, { ...ownedLabel, ...ownedRules }), createEntry("other", "Apply", minute, ownedRules)];
+    const repository = createRepository(printLiveRole("pods", entries));
+    repository.save(roleFile("services"));
+    expect(await judge(repository)).toEqual({ changedBy: "me", evidence: "managedFields", hasOwnEdit: true, merged: "services" });
+  });
+
+  test("a commit with the live value of a lost field proves nothing", async () => {
+    const repository = createRepository(printLiveRole("pods"));
+    repository.commit(-minute, roleFile("pods"));
+    repository.commit(2 * day, roleFile("pods services"));
+    expect(await judge(repository)).toMatchObject({ changedBy: "unknown" });
+  });
+
+  test("a former deployer's write dates the base", async () => {
+    const repository = createRepository(printLiveRole("pods", [formerDeployer]));
+    repository.commit(-minute, roleFile("pods"));
+    repository.commit(2 * day, roleFile("services"));
+    expect(await judge(repository)).toMatchObject({ changedBy: "me", hasOwnEdit: true, merged: "services" });
+  });
+
+  test("a file that was written after a former deployer's write is not its base", async () => {
+    const repository = createRepository(printLiveRole("pods", [formerDeployer]));
+    repository.commit(2 * day, roleFile("services"));
+    expect(await judge(repository)).toMatchObject({ changedBy: "unknown" });
+  });
+
+  test("an entry that has vanished with its last field", async () => {
+    const repository = createRepository(printLiveRole("pods", [handEdit]));
+    repository.commit(-minute, { "role.yaml": printRole("pods secrets").replace(/ +labels:\n.*\n/, "") });
+    expect(await judge(repository)).toMatchObject({ changedBy: "them" });
+  });
+
+  test("a file that was never applied has no base, however long it has been unchanged", async () => {
+    const repository = createRepository(printLiveRole("pods", [handEdit]));
+    repository.commit(-minute, roleFile("pods secrets"));
+    expect(await judge(repository)).toMatchObject({ changedBy: "unknown" });
+  });
+});
