@@ -26,7 +26,7 @@ import { listHelmReleaseMetadata } from "../releaseOwnership.ts";
 import { convertMaskedStringData } from "../secrets.ts";
 import type { LiveObject, LiveSource, Snapshot } from "../snapshot.ts";
 import { findValidationErrors, isDroppedByGoType } from "../validation/schemaProblems.ts";
-import { compareLiveValueWithDefault, wasSentEmpty } from "./defaults.ts";
+import { compareLiveValueWithDefault, findDefaultOfLiveField, wasSentEmpty } from "./defaults.ts";
 
 /** The manifest object plus the fields that the deployer adds. Memoized. */
 export const getSentObject: (snapshot: Snapshot) => Value = memoize((snapshot) => {
@@ -166,7 +166,7 @@ function addDefaultsOwnedByApplier(
   );
   const emptyValuePaths = ownedUnsentPaths.filter((path) => wasSentEmpty(snapshot, path));
   const defaultedFields = fieldSetFromPaths(
-    ownedUnsentPaths.filter((path) => !wasSentEmpty(snapshot, path) && compareLiveValueWithDefault(snapshot, path) === "default"),
+    ownedUnsentPaths.filter((path) => !wasSentEmpty(snapshot, path) && isDefaultOfSentObject(snapshot, object, path)),
   );
   const emptyValueObjects = emptyValuePaths.map((path) =>
     buildObjectWithValueAt(path, isList(valueAtPath(live, path, type)) ? [] : new Map()),
@@ -176,6 +176,14 @@ function addDefaultsOwnedByApplier(
     type,
   );
   return mergedAdditions === undefined ? object : mergeValidatedValues(mergedAdditions, object, type);
+}
+
+/** A default that copies a sibling needs that sibling: `serviceAccountName` and its deprecated alias would otherwise keep each other. */
+function isDefaultOfSentObject(snapshot: Snapshot, sentObject: Value, path: FieldPath): boolean {
+  if (compareLiveValueWithDefault(snapshot, path) !== "default") return false;
+  const fieldDefault = findDefaultOfLiveField(snapshot, path);
+  if (typeof fieldDefault === "string" || fieldDefault.from === undefined) return true;
+  return valueAtPath(sentObject, [...path.slice(0, -1), field(fieldDefault.from)], snapshot.kind.type) !== undefined;
 }
 
 /** Merges objects into a list of at most one. They are merged in pairs, because merging them one by one would take quadratic time. */
