@@ -68,6 +68,19 @@ export function isValidEdit(snapshot: Snapshot, editedManifest: Value): boolean 
   return [...walkInvalidFields(root, !isBuiltInKind(snapshot.object))].length === 0;
 }
 
+/** The fields for which the server refuses to replace `liveObject` with `objectAfter`, which has its defaults. */
+export function findInvalidFieldsInUpdate(snapshot: Snapshot, liveObject: Value, objectAfter: Value): readonly InvalidField[] {
+  const validate = (object: Value, live: Value | undefined): readonly InvalidField[] => {
+    const { value, type } = selectTypedPart(snapshot, object);
+    return [...walkInvalidFields({ path: [], name: "", type, value, live }, !isBuiltInKind(snapshot.object))];
+  };
+  const invalidFields = validate(objectAfter, liveObject);
+  if (invalidFields.length === 0) return [];
+  // If the live object has the same violation, the server evidently allows it.
+  const allowedNames = validate(liveObject, undefined).map(getPathWithoutIndexes);
+  return invalidFields.filter((invalidField) => !allowedNames.some((name) => getPathWithoutIndexes(invalidField).startsWith(name)));
+}
+
 /**
  * The object that a client-side apply would create; undefined if it creates none. It is derived from the manifest, because such a
  * prediction has no merge result.

@@ -48,7 +48,7 @@ const unpredictableHarm = "have an effect that cannot be predicted";
 
 function findHarmToLiveObject(snapshot: Snapshot, effect: LiveObjectEffect): string | undefined {
   const after = simulateCommand(snapshot, effect);
-  if (after === undefined) return unpredictableHarm;
+  if (after === undefined) return "live" in snapshot.live ? "be refused by the API server" : unpredictableHarm;
   if (effect.kind !== "delete") return findNextRunHarm(snapshot, after);
   const deletionHarm = effect.orphans ? undefined : describeDeletionHarm(getUpToDateLiveObject(snapshot.live));
   const failsToCreate = listUnfilteredFindings(after).some(({ severity }) => severity === "error");

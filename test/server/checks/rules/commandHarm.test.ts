@@ -61,7 +61,7 @@ test.each([
   ["a loss of claims", statefulSet("whenScaled: Delete"), "helm", /^lose data \(delete the claims/],
   ["a cut of replicas", statefulSet("whenScaled: Retain"), "helm", /^cut replicas from 3 to 1$/],
   ["a dropped finalizer", statefulSet("whenScaled: Retain"), "guard", /^drop the finalizer example\.org\/hold$/],
-  ["a patch that the server refuses", statefulSet("whenScaled: Retain"), "nobody", /cannot be predicted/],
+  ["a patch that the server refuses", statefulSet("whenScaled: Retain"), "nobody", /^be refused by the API server$/],
   [
     "a lost key of a Secret",
     "\n//- manifest\nkind: Secret\ndata: {a: eDE=}\n//- live\ndata:\n  a: eDE=\n  b: eDE=   # @helm\n",
