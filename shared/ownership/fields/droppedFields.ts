@@ -309,7 +309,7 @@ export function findDroppedExceptRekeyed(snapshot: Snapshot): DroppedFields {
 }
 
 /** The items that the manifest's list has and the live one lacks. */
-function listItemsOnlyInManifest(
+export function listItemsOnlyInManifest(
   { object, kind, live }: Snapshot,
   listPath: FieldPath,
 ): readonly { path: FieldPath; value: Value; keys: readonly string[] }[] {

@@ -16,6 +16,7 @@ import { describeStaying, locateMissingFields, selectUnsuppressed } from "../mis
 import { describeDeletedSecretKeys } from "../removals/lostSecretKeys.ts";
 import { describeRemovalHarm } from "../retirement/protectedFields.ts";
 import type { Rule, RuleFinding } from "../rule.ts";
+import { describeChangedKey, findChangedKeys } from "../validity/changedKeys.ts";
 
 /**
  * This field was changed in the cluster with `kubectl edit`, `patch`, `set`, `label` or `rollout undo`, a dashboard, a script or an AI
@@ -42,6 +43,7 @@ export const editedByHand: Rule = {
     for (const edit of edits)
       if (edit.sent !== undefined && revertsEdits && !survivesApply(edit) && !hasOnlyOwnChanges(snapshot, edit))
         report(describeRevertedManualEdit(snapshot, edit));
+    for (const change of findChangedKeys(snapshot)) if (!change.failsApply) report(describeChangedKey(snapshot, change));
     for (const group of groupAddedFields(snapshot)) report(describeAddedFields(snapshot, group));
   },
 };
@@ -58,6 +60,7 @@ export function groupAddedFields(snapshot: Snapshot): readonly NonEmptyArray<Lef
   if (additions.length === 0) return [];
   // `excluded-field` reports a live field that excludes one of the manifest, and `removes-field` what goes with an ancestor or loses data.
   const reportedPaths = [
+    ...findChangedKeys(snapshot).map(({ liveItem }) => liveItem.path),
     ...findExclusiveFieldPairs(snapshot).map(({ stays }) => stays),
     ...[...findDroppedFields(snapshot).removed, ...describeDeletedSecretKeys(snapshot)].map(({ path }) => path),
   ];

@@ -17,6 +17,7 @@ import { findHalfRemovedItem } from "../retirement/conflictAdvice.ts";
 import { planLiveRemoval } from "../retirement/liveRemoval.ts";
 import { adviseRetirement } from "../retirement/retirementText.ts";
 import type { Rule, RuleFinding } from "../rule.ts";
+import { describeChangedKey, findChangedKey, findChangedKeys } from "./changedKeys.ts";
 
 /**
  * The API server's validation rejects the resulting object: a required field is missing, a value is not allowed, or two items have the same
@@ -28,7 +29,7 @@ import type { Rule, RuleFinding } from "../rule.ts";
  * everything: CEL rules, admission webhooks, quotas and the rest of the validation.
  *
  * What to do: add the field or correct its value. If the clashing item is in the live object, remove it there. If you removed a whole item
- * and another manager keeps a half of it, run the finding's command first.
+ * and another manager keeps a half of it, or if a port's number was changed in the cluster, run the finding's command first.
  */
 export const invalidField: Rule = {
   code: "invalid-field",
@@ -39,9 +40,12 @@ export const invalidField: Rule = {
       const { certainty } = getSchemaErrorCertainty(snapshot);
       report({ path: forbiddenNullPath, verdict: "fails", detail, advice: "Leave the field out, or give it a value", certainty });
     }
+    for (const change of findChangedKeys(snapshot)) if (change.failsApply) report(describeChangedKey(snapshot, change));
     for (const violation of findInvalidFields(snapshot)) {
       // The moved-item rule reports validation errors that a changed merge key causes.
       if (!isValueInvalidInIsolation(violation) && findRekeyedItems(snapshot).some(({ to }) => isAtOrBelow(violation.path, to))) continue;
+      const changedKey = "other" in violation.problem ? findChangedKey(snapshot, violation.path) : undefined;
+      if (changedKey?.failsApply) continue;
       const certaintyOverride = !isBuiltInKind(snapshot.object) && { certainty: getSchemaErrorCertainty(snapshot).certainty };
       const explanation = explainHalfRemovedItem(snapshot, violation) ?? explainInvalidField(snapshot, violation);
       report({ path: violation.path, verdict: "fails", ...explanation, ...certaintyOverride });

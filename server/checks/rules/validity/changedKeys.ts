@@ -1,0 +1,124 @@
+/**
+ * Finds the list items whose merge key was changed in the cluster by hand, such as a port's number. The API server sees another item, so
+ * the apply adds the file's beside it.
+ */
+import { memoize } from "../../../../shared/fieldpath/collections.ts";
+import { equalValues } from "../../../../shared/fieldpath/compare.ts";
+import { equalPaths, type FieldPath, isAtOrBelow } from "../../../../shared/fieldpath/pathElement.ts";
+import { asMap, stringAt, type Value, valueAt } from "../../../../shared/fieldpath/value.ts";
+import { toKeyPath } from "../../../../shared/manifest/keyPaths.ts";
+import { hasPlaceholderAtOrBelow } from "../../../../shared/manifest/placeholders.ts";
+import { findRekeyedItems, listItemsOnlyInManifest } from "../../../../shared/ownership/fields/droppedFields.ts";
+import { findLeftovers, type Leftover } from "../../../../shared/ownership/fields/leftovers.ts";
+import type { AdvisedCommand } from "../../../../shared/ownership/finding.ts";
+import { readLastAppliedObject } from "../../../../shared/ownership/owners.ts";
+import { isSimulated, type Snapshot } from "../../../../shared/ownership/snapshot.ts";
+import {
+  buildPatchCommand,
+  createMergeKeyTests,
+  createPatchOperation,
+  toKubectlObjectTarget,
+} from "../../../../shared/ownership/text/kubectlCommands.ts";
+import { findInvalidFields } from "../../../../shared/ownership/validation/invalidFields.ts";
+import { formatList, formatOwnerNames, formatShortFieldPath, formatShortValue } from "../../../../shared/ownership/words.ts";
+import { valueAtPath } from "../../../../shared/typed/atPath.ts";
+import { simulateCommand } from "../commands/simulateCommand.ts";
+import type { RuleFinding } from "../rule.ts";
+
+export interface ChangedKey {
+  /** The item in the live object, and its path in the file. */
+  readonly liveItem: Leftover;
+  readonly path: FieldPath;
+  /** The key fields that differ. */
+  readonly fields: readonly { readonly name: string; readonly live: Value; readonly sent: Value }[];
+  /** Whether the server refuses the two items together. */
+  readonly failsApply: boolean;
+}
+
+/** Only pairs that are unambiguous in both directions. */
+export const findChangedKeys: (snapshot: Snapshot) => readonly ChangedKey[] = memoize((snapshot) => {
+  const liveItems = findLeftovers(snapshot).filter(
+    ({ role, fate, path }) => role === "hand" && fate === "stays" && path.at(-1)?.kind === "key",
+  );
+  const pairs = liveItems.flatMap((liveItem) =>
+    listItemsOnlyInManifest(snapshot, liveItem.path.slice(0, -1)).flatMap((fileItem) => pairItems(snapshot, liveItem, fileItem) ?? []),
+  );
+  return pairs.filter(
+    (pair) => !pairs.some((other) => other !== pair && (other.liveItem === pair.liveItem || equalPaths(other.path, pair.path))),
+  );
+});
+
+/** The change at or above `path`, which may be in the file's item or in the live one. */
+export function findChangedKey(snapshot: Snapshot, path: FieldPath): ChangedKey | undefined {
+  return findChangedKeys(snapshot).find((change) => isAtOrBelow(path, change.path) || isAtOrBelow(path, change.liveItem.path));
+}
+
+type FileItem = ReturnType<typeof listItemsOnlyInManifest>[number];
+
+/** Two items are one if they cannot exist together, or if the file's has a name and differs only in its key. */
+function pairItems(snapshot: Snapshot, liveItem: Leftover, { path, value, keys }: FileItem): ChangedKey | undefined {
+  if (isNewInFile(snapshot, path) || hasPlaceholderAtOrBelow(snapshot.object, path, snapshot.kind.type)) return undefined;
+  const failsApply = findInvalidFields(snapshot).some(
+    ({ path: invalidPath, problem }) => "other" in problem && isAtOrBelow(invalidPath, path) && isAtOrBelow(problem.other, liveItem.path),
+  );
+  const otherFields = [...asMap(value)].filter(([name]) => !keys.includes(name));
+  const isSameOtherwise =
+    otherFields.some(([name]) => name === "name") &&
+    otherFields.every(([name, sent]) => equalValues(sent, valueAt(liveItem.live, name) ?? null));
+  const element = path.at(-1);
+  if (element?.kind !== "key" || !(failsApply || isSameOtherwise)) return undefined;
+  const fields = element.keys
+    .map(({ name, value: sent }) => ({ name, live: valueAt(liveItem.live, name) ?? null, sent }))
+    .filter(({ live, sent }) => !equalValues(live, sent));
+  return fields.length === 0 ? undefined : { liveItem, path, fields, failsApply };
+}
+
+/** Whether the user has added the item, or changed its key, since the last apply. Then the cluster never had it. */
+function isNewInFile(snapshot: Snapshot, path: FieldPath): boolean {
+  const { released, live, kind } = snapshot;
+  const lastApplied = released ?? (live.state === "live" ? readLastAppliedObject(live.live) : undefined);
+  const wasNotApplied = lastApplied !== undefined && valueAtPath(lastApplied, path, kind.type) === undefined;
+  return wasNotApplied || findRekeyedItems(snapshot).some(({ to }) => equalPaths(to, path));
+}
+
+/**
+ * The command that gives the item at `path` the file's key again. Its other fields, such as a node port, stay. Undefined if no key was
+ * changed there, or if the API server would refuse the command.
+ */
+export function planKeyRestoration(snapshot: Snapshot, path: FieldPath): AdvisedCommand | undefined {
+  const change = findChangedKey(snapshot, path);
+  const target = isSimulated(snapshot.live) ? undefined : toKubectlObjectTarget(snapshot);
+  const keys = change && target && toKeyPath(target.live.object, change.liveItem.path, snapshot.kind.type);
+  if (change === undefined || target === undefined || keys === undefined) return undefined;
+  const listOperations = (from: "live" | "sent", to: "live" | "sent"): readonly Value[] => [
+    ...createMergeKeyTests(target.live.object, change.liveItem.path.slice(0, -1), keys),
+    ...change.fields.flatMap((field) => [
+      createPatchOperation("test", [...keys, field.name], field[from]),
+      createPatchOperation("add", [...keys, field.name], field[to]),
+    ]),
+  ];
+  const operations = listOperations("live", "sent");
+  if (simulateCommand(snapshot, { kind: "jsonPatch", operations }) === undefined) return undefined;
+  const command = buildPatchCommand(target, "put the file's value back", operations, listOperations("sent", "live"));
+  return command && { ...command, runsFirst: true };
+}
+
+/** The one finding for a changed key. */
+export function describeChangedKey(snapshot: Snapshot, { liveItem, path, fields, failsApply }: ChangedKey): RuleFinding {
+  const keyNames = formatList(fields.map(({ name }) => (/^(?:containerP|p)ort$/.test(name) ? "number" : name)));
+  const name = stringAt(liveItem.live, "name");
+  const itemName = name === undefined ? formatShortFieldPath(path) : `${formatShortFieldPath(path.slice(0, -1))}[${name}]`;
+  const formatSide = (side: "live" | "sent"): string => fields.map((field) => formatShortValue(field[side])).join("/");
+  const edit = `the ${keyNames} of ${itemName} was changed in the cluster with ${formatOwnerNames(snapshot, [liveItem.owner])} (live ${formatSide("live")}, file ${formatSide("sent")})`;
+  return {
+    path,
+    managers: [liveItem.owner],
+    ...(failsApply
+      ? { verdict: "fails", detail: `${edit}, and the file's item cannot be added beside it` }
+      : { verdict: "changes", detail: `add a second item: ${edit}` }),
+    advise: () => ({
+      advice: `To undo that edit, change it back in the cluster before you apply. To keep it, use ${formatSide("live")} in the file`,
+      command: planKeyRestoration(snapshot, path),
+    }),
+  };
+}
