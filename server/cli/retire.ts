@@ -46,7 +46,7 @@ export async function runRetire(options: MigrateOptions, retire: RetireOptions, 
       ? `${printSafeJson(toJsonReport(objects, files))}\n`
       : printRetirements(objects, files, retire, countActions(planRun.plans).notChecked),
   );
-  const needsAttention = objects.some(({ problem, removed }) => problem !== undefined || removed.length > 0);
+  const needsAttention = objects.some(({ problem, removed, conflicts }) => problem !== undefined || removed.length + conflicts.length > 0);
   return chooseExitCode(planRun, options, needsAttention);
 }
 
@@ -61,7 +61,7 @@ function dropSnapshots(plan: Plan): Plan {
 
 /** A command is self-contained, unless its patch does not fit on a command line. */
 function toJsonReport(retiredObjects: readonly RetiredObject[], files: RetirementFiles | undefined): object {
-  const objects = retiredObjects.map(({ patch, ...object }) => ({
+  const objects = retiredObjects.map(({ patch, preview: _, ...object }) => ({
     ...object,
     command: object.command ?? (patch && files?.linesByPatch.get(patch)),
   }));

@@ -183,7 +183,10 @@ test("a script retires a manager in a whole folder, keeps finalizers, and skips 
   expect(stdout).toContain("would drop a finalizer");
   expect(readFileSync(path.join(root, "retirement.sh"), "utf8").match(/^kubectl patch/gm)).toHaveLength(2);
   await run(`kubectl patch configmap/one -p '{"data":{"old":"edited"}}'`);
-  expect((await attempt("sh retirement.sh")).code).toBe(1);
+  expect(await attempt("sh retirement.sh")).toMatchObject({
+    code: 1,
+    stderr: expect.stringMatching(/ConfigMap default\/one was not patched.*preview again/),
+  });
   await run(apply);
   expect([await get("configmap/one", ".data.old"), await get("configmap/two", ".data.old")]).toEqual(["edited", ""]);
   expect(await get("configmap/two", ".metadata.finalizers[0]")).toBe("example.org/hold");
@@ -224,4 +227,37 @@ test("a Kustomization that still lists the object is retired first", async () =>
   );
   await run("kubectl apply --server-side -f unit.yaml");
   expect((await check(flags))[0]?.advice).toMatch(/^Kustomization listing still lists this object\. First .*prune: false/);
+});
+
+const printService = (name: string): string =>
+  `apiVersion: v1\nkind: Service\nmetadata: {name: ${name}}\nspec: {type: LoadBalancer, selector: {app: web}, ports: [{name: http, port: 80}]}\n`;
+
+test("status writes that move the entries stop neither the patch nor its undo, but a changed value does", async () => {
+  const { write, run, attempt, get } = await open();
+  write("web.yaml", printService("moving"));
+  const applyStatus = (manager: string): string =>
+    `echo '{"apiVersion":"v1","kind":"Service","metadata":{"name":"moving"},"status":{"loadBalancer":{"ingress":[{"ip":"192.0.2.1"}]}}}' | kubectl apply --server-side --subresource status --field-manager ${manager} -f -`;
+  const listManagers = async (): Promise<readonly string[]> =>
+    (await get("service/moving --show-managed-fields", ".metadata.managedFields[*].manager")).split(" ").toSorted();
+  await run("kubectl apply -f web.yaml");
+  const { stdout } = await attempt("ownership migrate --retire kubectl -f web.yaml --server-side --field-manager ci");
+  const [undoLine, line] = stdout.match(/^kubectl patch .*/gm) ?? [];
+  await run(`${applyStatus("a")} && ${line}`);
+  expect(await listManagers()).toEqual(["a", "ci"]);
+  await run(`${applyStatus("b")} && ${undoLine}`);
+  expect(await listManagers()).toEqual(["a", "b", "kubectl-client-side-apply"]);
+  await run("kubectl set selector service/moving app=other");
+  expect((await attempt(line ?? "")).stderr).toContain("rejected our request");
+});
+
+test("a port whose number was edited gets the file's number back, and keeps its node port", async () => {
+  const { write, run, check, get } = await open();
+  write("web.yaml", printService("renumbered"));
+  const apply = "kubectl apply --server-side --field-manager ci -f web.yaml";
+  await run(`${apply} && kubectl patch service/renumbered --type=json -p '[{"op":"replace","path":"/spec/ports/0/port","value":8080}]'`);
+  const nodePort = await get("service/renumbered", ".spec.ports[*].nodePort");
+  const findings = await check("-f web.yaml --server-side --field-manager ci");
+  expect(findings).toMatchObject([{ code: "invalid-field", message: expect.stringContaining("the number of ports[http] was changed") }]);
+  await run(`${findings[0]?.command} && ${apply}`);
+  expect(await get("service/renumbered", ".spec.ports[*]['port','nodePort']")).toBe(`80 ${nodePort}`);
 });

@@ -55,7 +55,14 @@ export {
   removesObject,
 } from "./removals/removesObject.ts";
 export { isAnonymous, isRetirable, planRetirement } from "./retirement/planRetirement.ts";
-export { allManagers, composeRetireCommand, describeRetirement, maxCommandLength } from "./retirement/retirementText.ts";
+export {
+  allManagers,
+  composeRetireCommand,
+  describeRetirement,
+  maxCommandLength,
+  previewRetirement,
+  type RetirementPreview,
+} from "./retirement/retirementText.ts";
 export type { UnitRule } from "./rule.ts";
 export { hasIgnoreComment } from "./suppression.ts";
 export { generateName } from "./validity/generateName.ts";

@@ -13,4 +13,5 @@ export {
   planMigration,
 } from "./plan.ts";
 export { type RetirementFiles, writeRetirementFiles } from "./retirementFiles.ts";
-export { formatRetirements, planObjectRetirement, type RetiredObject } from "./retirements.ts";
+export { formatRetirements } from "./retirementReport.ts";
+export { planObjectRetirement, type RetiredObject } from "./retirements.ts";

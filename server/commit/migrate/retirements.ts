@@ -6,7 +6,8 @@ import { getManagerDisplayName } from "../../../shared/ownership/managers.ts";
 import { getManagerRole } from "../../../shared/ownership/roles.ts";
 import type { Snapshot } from "../../../shared/ownership/snapshot.ts";
 import { buildPatchCommand, toPatchCommand } from "../../../shared/ownership/text/kubectlCommands.ts";
-import { describeUnknownApplier, formatCount, formatObjectKey, toSanitizedLine } from "../../../shared/ownership/words.ts";
+import { describeUnknownApplier, toSanitizedLine } from "../../../shared/ownership/words.ts";
+import type { Consequence } from "../../checks/resolutions/public.ts";
 import {
   allManagers,
   describeRetirement,
@@ -15,6 +16,8 @@ import {
   isRetirable,
   maxCommandLength,
   planRetirement,
+  previewRetirement,
+  type RetirementPreview,
 } from "../../checks/rules/public.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";
 
@@ -30,11 +33,21 @@ export interface RetiredObject {
   readonly passed: readonly string[];
   readonly removed: readonly string[];
   readonly withheld: readonly string[];
+  /** All that the command and the next apply change. Each of the two has its gravest consequence first. */
+  readonly consequences: readonly RetirementConsequence[];
+  /** The fields on which the next apply still conflicts. */
+  readonly conflicts: readonly string[];
+  readonly preview?: RetirementPreview;
   /** Why there is no command, although something is left to retire. */
   readonly problem?: string;
   /** The command with its patch in the line. Absent if that is too long for a command line. */
   readonly command?: string;
   readonly patch?: PatchCommand;
+}
+
+interface RetirementConsequence extends Pick<Consequence, "category" | "text"> {
+  readonly cause: "command" | "apply";
+  readonly path: string;
 }
 
 /** Undefined if the object has no entry of that manager which can be retired. */
@@ -52,6 +65,8 @@ export function planObjectRetirement(file: string, givenSnapshot: Snapshot, mana
     passed: [],
     removed: [],
     withheld: [],
+    consequences: [],
+    conflicts: [],
     problem: toSanitizedLine(problem),
   });
   if (live.live.problems.length > 0) return withoutCommand([], `its managedFields cannot be read (${live.live.problems[0]})`);
@@ -70,6 +85,7 @@ export function planObjectRetirement(file: string, givenSnapshot: Snapshot, mana
   const retirement = planRetirement(snapshot, entries);
   const { step, withheld, obstacle } = retirement;
   if (step === undefined && withheld.length === 0 && obstacle === undefined) return undefined;
+  const preview = previewRetirement(snapshot, retirement);
   const planned: RetiredObject = {
     file,
     object: { apiVersion, kind, namespace, name },
@@ -78,6 +94,9 @@ export function planObjectRetirement(file: string, givenSnapshot: Snapshot, mana
     passed: (step?.passedPaths ?? []).map((path) => printPath(path)),
     removed: (step?.removed ?? []).map(({ path }) => printPath(path)),
     withheld: withheld.map(({ path }) => printPath(path)),
+    consequences: [...preview.immediate.map(toConsequenceOf("command")), ...preview.ofNextApply.map(toConsequenceOf("apply"))],
+    conflicts: (step?.conflictPaths ?? []).map((path) => printPath(path)),
+    preview,
   };
   if (step === undefined) return { ...planned, ...(obstacle !== undefined && { problem: obstacle }) };
   const harm = findCommandHarm({ kind: "jsonPatch", operations: step.operations }, snapshot);
@@ -86,6 +105,10 @@ export function planObjectRetirement(file: string, givenSnapshot: Snapshot, mana
   if (patch === undefined) return withoutCommand(entries, "its name is not safe on a command line");
   const line = buildPatchCommand(step.target, "retire it", step.operations)?.line;
   return { ...planned, ...(line !== undefined && line.length <= maxCommandLength && { command: line }), patch };
+}
+
+function toConsequenceOf(cause: RetirementConsequence["cause"]): (consequence: Consequence) => RetirementConsequence {
+  return ({ category, path, text }) => ({ cause, category, path: printPath(path), text: toSanitizedLine(text) });
 }
 
 /**
@@ -112,24 +135,4 @@ function isNamed(entry: ManagedFieldsEntry, managerName: string): boolean {
 
 function listManagerNames(entries: readonly ManagedFieldsEntry[]): readonly string[] {
   return [...new Set(entries.map(({ manager }) => manager))];
-}
-
-/** Formats the plan: the verdict first, then each object with its preview. */
-export function formatRetirements(objects: readonly RetiredObject[]): string {
-  const count = (matches: (object: RetiredObject) => boolean): number => objects.filter(matches).length;
-  const [readyCount, problemCount] = [count(({ patch }) => patch !== undefined), count(({ problem }) => problem !== undefined)];
-  const removedCount = objects.reduce((sum, { removed }) => sum + removed.length, 0);
-  const verdicts = [
-    readyCount === 0
-      ? "Nothing can be retired"
-      : `The retirement changes ${formatCount(readyCount, "object")}, and deletes or resets ${formatCount(removedCount, "field")}`,
-    ...(problemCount === 0 ? [] : [`no command for ${formatCount(problemCount, "object")}`]),
-  ];
-  const sections = objects.map(({ file, object, summary, problem }) =>
-    [
-      `${file}: ${formatObjectKey(object)}`,
-      ...[...summary, ...(problem === undefined ? [] : [`No command: ${problem}`])].map((text) => `  ${text}`),
-    ].join("\n"),
-  );
-  return [verdicts.join("; "), ...sections].join("\n\n");
 }

@@ -7,7 +7,7 @@
 import { kubectlManager } from "../../apply/lastApplied.ts";
 import type { ManagedFieldsEntry } from "../../apply/model.ts";
 import { memoize } from "../../fieldpath/collections.ts";
-import { endsInMergeKey, type FieldPath } from "../../fieldpath/pathElement.ts";
+import { endsInMergeKey, type FieldPath, field } from "../../fieldpath/pathElement.ts";
 import { printPath } from "../../fieldpath/printPath.ts";
 import { has, hasAtOrBelow, iteratePaths, leaves, recursiveDifference } from "../../fieldpath/set.ts";
 import { isCollection, isList, type Value } from "../../fieldpath/value.ts";
@@ -18,7 +18,7 @@ import { isApplyEntryOf, ownsLastAppliedAnnotation, readLastAppliedObject } from
 import { getManagerRole, hasDeployedManifest } from "../roles.ts";
 import { mergeStringDataIntoData } from "../secrets.ts";
 import type { DecidedApplier, LiveObject, Snapshot } from "../snapshot.ts";
-import { compareLiveValueWithDefault, wasSentEmpty } from "../writes/defaults.ts";
+import { compareLiveValueWithDefault, findDefaultOfLiveField, wasSentEmpty } from "../writes/defaults.ts";
 import { isPartialManifest, predictObjectAfterApply } from "./droppedFields.ts";
 import { withIgnoredFieldsFromLive } from "./ignoredFields.ts";
 
@@ -150,7 +150,8 @@ function isMissingFromManifest({ snapshot, manifest }: LeftoverSearch, leaf: Fie
 }
 
 /** Whether the manager meant to set the field. An Update entry also owns what the server filled in during that write. */
-function wasChosenByOwner({ snapshot, live }: LeftoverSearch, leaf: FieldPath, owner: ManagedFieldsEntry, role: Leftover["role"]): boolean {
+function wasChosenByOwner(search: LeftoverSearch, leaf: FieldPath, owner: ManagedFieldsEntry, role: Leftover["role"]): boolean {
+  const { snapshot, live } = search;
   const { applier, kind, policy } = snapshot;
   if (isBookkeepingField(leaf) || wasSentEmpty(snapshot, leaf)) return false;
   const isAddedByTool =
@@ -160,8 +161,23 @@ function wasChosenByOwner({ snapshot, live }: LeftoverSearch, leaf: FieldPath, o
   if (isAddedByTool) return false;
   if (role !== "hand" && ownsLastAppliedAnnotation(owner) && valueAtPath(readLastAppliedObject(live), leaf, kind.type) === undefined)
     return false;
+  const alias = findDeprecatedAlias(snapshot, leaf);
+  // An apply that adopts only one of the two deletes nothing.
+  if (alias !== undefined)
+    return isMissingFromManifest(search, alias) && (has(owner.fields, alias) || getEntryFate(snapshot, owner) === "stays");
   const comparison = compareLiveValueWithDefault(snapshot, leaf);
   return comparison === "other" || (comparison === "unknown" && (owner.operation === "Apply" || kind.schemaSource === "deduced"));
+}
+
+/**
+ * The older name under which the server repeats a field. It fills in each of the two from the other, so both look like defaults, and they
+ * can only be removed together.
+ */
+export function findDeprecatedAlias(snapshot: Snapshot, path: FieldPath): FieldPath | undefined {
+  const element = path.at(-1);
+  if (element?.kind !== "field" || element.name !== "serviceAccountName") return undefined;
+  const fieldDefault = findDefaultOfLiveField(snapshot, path);
+  return typeof fieldDefault === "string" || fieldDefault.from === undefined ? undefined : [...path.slice(0, -1), field(fieldDefault.from)];
 }
 
 /** The outermost list item or structure around a leaf that the manifest omits, and that is the owner's as a whole. */

@@ -8,11 +8,12 @@ import { lastAppliedPath } from "../../../../shared/apply/lastApplied.ts";
 import { serializeManagerIdentity } from "../../../../shared/apply/managedFields.ts";
 import type { ManagedFieldsEntry } from "../../../../shared/apply/model.ts";
 import { getOrCompute, memoize } from "../../../../shared/fieldpath/collections.ts";
-import { equalPaths, type FieldPath, isAtOrBelow, pathsOverlap } from "../../../../shared/fieldpath/pathElement.ts";
+import { equalPaths, type FieldPath, field, isAtOrBelow, pathsOverlap } from "../../../../shared/fieldpath/pathElement.ts";
 import { printPath } from "../../../../shared/fieldpath/printPath.ts";
 import {
   difference,
   emptySet,
+  type FieldSet,
   fieldSetFromPaths,
   has,
   isEmpty,
@@ -22,20 +23,28 @@ import {
   union,
 } from "../../../../shared/fieldpath/set.ts";
 import { isMetadataAddedByManager } from "../../../../shared/ownership/deployers.ts";
-import { findDroppedFields, predictObjectAfterApply, type RemovedField } from "../../../../shared/ownership/fields/droppedFields.ts";
-import { findDeployerLeftovers, getEntryFate, isCurrentEntry, isWholeObjectKnown } from "../../../../shared/ownership/fields/leftovers.ts";
+import type { RemovedField } from "../../../../shared/ownership/fields/droppedFields.ts";
+import {
+  findDeployerLeftovers,
+  findDeprecatedAlias,
+  getEntryFate,
+  isCurrentEntry,
+  isWholeObjectKnown,
+} from "../../../../shared/ownership/fields/leftovers.ts";
 import { listRefusedFields } from "../../../../shared/ownership/outcome.ts";
 import { findConflict } from "../../../../shared/ownership/predict.ts";
 import { classifyManager, getManagerRole, hasDeployedManifest } from "../../../../shared/ownership/roles.ts";
 import { mergeStringDataIntoData } from "../../../../shared/ownership/secrets.ts";
 import { type DecidedApplier, isSimulated, type LiveObject, type Snapshot } from "../../../../shared/ownership/snapshot.ts";
 import { type KubectlObjectTarget, toKubectlObjectTarget } from "../../../../shared/ownership/text/kubectlCommands.ts";
-import { findDefaultOfLiveField } from "../../../../shared/ownership/writes/defaults.ts";
 import { valueAtPath } from "../../../../shared/typed/atPath.ts";
+import type { Consequence } from "../../resolutions/consequences.ts";
 import { describeForceDamage } from "../advice/force.ts";
-import { simulateCommand } from "../commands/simulateCommand.ts";
+import { isSecretData } from "../advice/secrets.ts";
+import { simulatePatch } from "../commands/simulateCommand.ts";
 import { buildEntryPatch, buildRemovalPatch, type EntryChange, type ReversiblePatch } from "./patches.ts";
 import { describeRemovalHarm } from "./protectedFields.ts";
+import { predictStepEffects, type StepEffects } from "./stepEffects.ts";
 
 export interface Retirement {
   readonly entries: readonly ManagedFieldsEntry[];
@@ -53,14 +62,14 @@ export interface WithheldField {
   readonly harm: string;
 }
 
-export interface RetirementStep extends ReversiblePatch {
+export interface RetirementStep extends ReversiblePatch, StepEffects {
   readonly target: KubectlObjectTarget;
   /** `merge` changes only managedFields, and the next apply deletes. `remove` deletes at once. */
   readonly method: "merge" | "remove";
   /** The fields that pass to the current deployer. */
   readonly passedPaths: readonly FieldPath[];
-  /** What is deleted or reset, beyond what the next apply does anyway. */
-  readonly removed: readonly RemovedField[];
+  /** The fields for which the API server refuses the patch. Empty in a step that is offered. */
+  readonly refusedPaths: readonly FieldPath[];
   /** The snapshot after the patch. */
   readonly after: Snapshot;
 }
@@ -102,15 +111,59 @@ function computeRetirement(snapshot: Snapshot, entries: readonly ManagedFieldsEn
   if (target === undefined) return giveUp("the live object is not known exactly enough to guard a patch");
   if (!isWholeObjectKnown(snapshot))
     return giveUp("what the next apply deletes is not known, because the file may be partial, is repeated, or has no schema");
-  const planStep = (kept: readonly WithheldField[]): RetirementStep | undefined =>
-    (applier.with === "server-side" ? planMerge : planRemoval)({ snapshot, applier, target, entries, withheld: kept });
-  const step = planStep(withheld);
-  const refused = step === undefined ? [] : findRefusedRemovals(snapshot, step);
-  if (refused.length === 0) return { entries, withheld, step };
-  const secondStep = planStep([...withheld, ...refused]);
-  const isAccepted = secondStep !== undefined && findRefusedRemovals(snapshot, secondStep).length === 0;
-  if (secondStep !== undefined && !isAccepted) return giveUp("the next apply would fail afterwards");
-  return { entries, withheld: [...withheld, ...refused], step: secondStep };
+  const planStep = applier.with === "server-side" ? planMerge : planRemoval;
+  return { entries, ...planHarmlessStep(snapshot, withheld, (kept) => planStep({ snapshot, applier, target, entries, withheld: kept })) };
+}
+
+/** Withholding one field can reveal the harm of another. */
+const maxPlanningRounds = 5;
+
+/** Plans a step again and again, each time without the fields that did harm in the last. */
+export function planHarmlessStep(
+  snapshot: Snapshot,
+  knownWithheld: readonly WithheldField[],
+  planStep: (withheld: readonly WithheldField[]) => RetirementStep | undefined,
+): Omit<Retirement, "entries"> {
+  const withheld = [...knownWithheld];
+  const giveUp = (obstacle: string): Omit<Retirement, "entries"> => ({ withheld: knownWithheld, step: undefined, obstacle });
+  for (let round = 0; round < maxPlanningRounds; round++) {
+    const step = planStep(withheld);
+    if (step === undefined) return { withheld, step };
+    if (step.method === "merge" && step.ofNextApply === undefined) return giveUp("what the next apply deletes cannot be predicted");
+    const harmful = findHarmfulFields(snapshot, step);
+    if (harmful.length === 0) return step.refusedPaths.length === 0 ? { withheld, step } : giveUp("the API server would refuse the patch");
+    const isNew = ({ path }: WithheldField): boolean => !withheld.some((other) => equalPaths(other.path, path));
+    if (!harmful.some(isNew)) return giveUp(`it would ${harmful[0]?.harm}`);
+    for (const candidate of harmful) if (isNew(candidate)) withheld.push(candidate);
+  }
+  return giveUp("too many of its fields would do harm");
+}
+
+/**
+ * The fields by which a step destroys something, removes a setting of stored data, or makes the server refuse the patch or the next apply.
+ * A setting that the file states is the user's choice, and is only previewed.
+ */
+function findHarmfulFields(snapshot: Snapshot, { after, caused, removed, refusedPaths }: RetirementStep): readonly WithheldField[] {
+  const isRemoved = (path: FieldPath): boolean => removed.some((other) => equalPaths(other.path, path));
+  const losses = caused.filter(({ category, isDestructive, path }) => isDestructive || (category === "data" && isRemoved(path)));
+  const knownRefusals = new Set(listRefusedFields(snapshot).map(printPath));
+  const blameRemovals = (paths: readonly FieldPath[], harm: string): readonly WithheldField[] =>
+    removed.filter((removal) => paths.some((path) => pathsOverlap(removal.path, path))).map(({ path }) => ({ path, harm }));
+  return [
+    ...blameRemovals(refusedPaths, "be refused by the API server"),
+    ...blameRemovals(
+      listRefusedFields(after).filter((path) => !knownRefusals.has(printPath(path))),
+      "make the apply fail",
+    ),
+    ...losses.map((loss) => ({ path: loss.path, harm: describeLoss(snapshot, loss) })),
+  ];
+}
+
+function describeLoss(snapshot: Snapshot, { path, change, text, isDestructive }: Consequence): string {
+  if (!isDestructive) return "change how its data is stored or kept";
+  if (isSecretData(snapshot, path) && change?.after !== undefined) return "overwrite a Secret's value, which may have no other copy";
+  // A consequence starts with a verb in the third person.
+  return text.replace(/^(\w+)s\b/, "$1");
 }
 
 function findWithheldFields(snapshot: Snapshot, live: LiveObject, entry: ManagedFieldsEntry): readonly WithheldField[] {
@@ -129,15 +182,6 @@ function findWithheldFields(snapshot: Snapshot, live: LiveObject, entry: Managed
   });
 }
 
-/** The removals that the API server would refuse, such as that of an immutable field. */
-export function findRefusedRemovals(snapshot: Snapshot, { after, removed }: RetirementStep): readonly WithheldField[] {
-  const knownRefusals = new Set(listRefusedFields(snapshot).map(printPath));
-  return listRefusedFields(after)
-    .filter((path) => !knownRefusals.has(printPath(path)))
-    .flatMap((path) => removed.filter((field) => pathsOverlap(field.path, path)))
-    .map(({ path }) => ({ path, harm: "make the apply fail" }));
-}
-
 interface StepRequest extends Pick<Retirement, "entries" | "withheld"> {
   readonly snapshot: Snapshot;
   readonly applier: DecidedApplier;
@@ -148,7 +192,7 @@ interface StepRequest extends Pick<Retirement, "entries" | "withheld"> {
 function planMerge({ snapshot, applier, target, entries, withheld }: StepRequest): RetirementStep | undefined {
   const { object, policy } = snapshot;
   const ownEntry = target.live.managedFields.find((entry) => isCurrentEntry(applier, entry));
-  const withheldFields = fieldSetFromPaths(withheld.map(({ path }) => path));
+  const withheldFields = fieldSetFromPaths(withheld.flatMap(({ path }) => listOwnedSpellings(snapshot, path)));
   const changes: EntryChange[] = [];
   let passedFields = emptySet;
   for (const entry of entries) {
@@ -170,58 +214,50 @@ function planMerge({ snapshot, applier, target, entries, withheld }: StepRequest
   if (changes.length === 0) return undefined;
   if (!isEmpty(passedFields)) {
     const identity = { manager: applier.manager, operation: "Apply", apiVersion: object.apiVersion, subresource: "" } as const;
-    const fields = union(ownEntry?.fields ?? emptySet, passedFields);
+    const fields = union(union(ownEntry?.fields ?? emptySet, passedFields), findAliasesToDelete(snapshot, passedFields));
     changes.push({ before: ownEntry, after: { ...identity, time: (ownEntry ?? entries[0])?.time, fields } });
   }
   const patch = buildEntryPatch(snapshot, target.live, changes);
-  const patched = patch && simulateCommand(snapshot, { kind: "jsonPatch", operations: patch.operations });
-  if (patch === undefined || patched === undefined) return undefined;
+  const outcome = patch && simulatePatch(snapshot, { kind: "jsonPatch", operations: patch.operations });
+  if (patch === undefined || outcome === undefined) return undefined;
   // The merged entry has more than the file, which would suggest a partial file.
-  const after = { ...patched, applier: { ...applier, partial: false } };
+  const after = { ...outcome.after, applier: { ...applier, partial: false } };
   const passedPaths = [...iteratePaths(leaves(passedFields))];
-  return { ...patch, target, method: "merge", passedPaths, removed: listNewRemovals(snapshot, after, target.live), after };
+  return { ...patch, ...outcome, ...predictStepEffects(snapshot, after), target, method: "merge", passedPaths, after };
 
   function isOwnTrackingKey(manager: string, path: FieldPath): boolean {
     return path.length === 3 && !equalPaths(path, lastAppliedPath) && isMetadataAddedByManager(manager, path, policy);
   }
 }
 
-function listNewRemovals(before: Snapshot, after: Snapshot, live: LiveObject): readonly RemovedField[] {
-  const { type } = before.kind;
-  const knownRemovals = findDroppedFields(before).removed;
-  const removed = findDroppedFields(after).removed.filter(({ path }) => !knownRemovals.some((known) => isAtOrBelow(path, known.path)));
-  // `findDroppedFields` leaves out the last-applied annotation, which no file has.
-  const [annotation, annotationBefore, annotationAfter] = [live.object, ...[before, after].map(predictObjectAfterApply)].map((object) =>
-    valueAtPath(object, lastAppliedPath, type),
-  );
-  const isListed = removed.some(({ path }) => isAtOrBelow(lastAppliedPath, path));
-  if (annotation === undefined || annotationBefore === undefined || annotationAfter !== undefined || isListed) return removed;
-  return [...removed, { path: lastAppliedPath, live: new Map(), becomes: "none", others: [] }];
+/** An entry holds a Secret's key under `stringData` if it was applied there. */
+function listOwnedSpellings(snapshot: Snapshot, path: FieldPath): readonly FieldPath[] {
+  return isSecretData(snapshot, path) ? [path, [field("stringData"), ...path.slice(1)]] : [path];
+}
+
+/** An apply deletes a field only if it deletes the alias too, which may have no manager. */
+function findAliasesToDelete(snapshot: Snapshot, passedFields: FieldSet): FieldSet {
+  const leftovers = findDeployerLeftovers(snapshot).filter(({ path }) => has(passedFields, path));
+  return fieldSetFromPaths(leftovers.map(({ path }) => findDeprecatedAlias(snapshot, path)).filter((alias) => alias !== undefined));
 }
 
 function planRemoval({ snapshot, target, entries, withheld }: StepRequest): RetirementStep | undefined {
-  const leftovers = findDeployerLeftovers(snapshot).filter(
-    ({ owner, path }) => entries.includes(owner) && !withheld.some((field) => pathsOverlap(field.path, path)),
-  );
-  return planValueRemoval(snapshot, target, leftovers);
+  const leftovers = findDeployerLeftovers(snapshot).filter(({ owner }) => entries.includes(owner));
+  return planValueRemoval(snapshot, target, leftovers, withheld);
 }
 
-/** Plans the patch that removes these fields from the live object. */
+/** Plans the patch that removes these fields from the live object, apart from the withheld ones. */
 export function planValueRemoval(
   snapshot: Snapshot,
   target: KubectlObjectTarget,
-  fields: readonly Pick<RemovedField, "path" | "live">[],
+  fields: readonly Pick<RemovedField, "path">[],
+  withheld: readonly WithheldField[],
 ): RetirementStep | undefined {
-  const outermostFields = fields.filter(
-    ({ path }) => !fields.some((other) => other.path.length < path.length && isAtOrBelow(path, other.path)),
-  );
-  const patch = buildRemovalPatch(
-    snapshot,
-    target.live,
-    outermostFields.map(({ path }) => path),
-  );
-  const after = patch && simulateCommand(snapshot, { kind: "jsonPatch", operations: patch.operations });
-  if (patch === undefined || after === undefined) return undefined;
-  const removed = outermostFields.map(({ path, live }) => ({ path, live, becomes: findDefaultOfLiveField(snapshot, path), others: [] }));
-  return { ...patch, target, method: "remove", passedPaths: [], removed, after };
+  const paths = fields.map(({ path }) => path).filter((path) => !withheld.some((kept) => pathsOverlap(kept.path, path)));
+  const outermostPaths = paths.filter((path) => !paths.some((other) => other.length < path.length && isAtOrBelow(path, other)));
+  const aliases = outermostPaths.map((path) => findDeprecatedAlias(snapshot, path)).filter((alias) => alias !== undefined);
+  const patch = buildRemovalPatch(snapshot, target.live, [...outermostPaths, ...aliases]);
+  const outcome = patch && simulatePatch(snapshot, { kind: "jsonPatch", operations: patch.operations });
+  if (patch === undefined || outcome === undefined) return undefined;
+  return { ...patch, ...outcome, ...predictStepEffects(snapshot, outcome.after), target, method: "remove", passedPaths: [] };
 }

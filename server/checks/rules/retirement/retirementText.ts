@@ -1,10 +1,7 @@
 /** Words a retirement: as the advice and command of a finding, and as the preview that the editor and `migrate --retire` show. */
 
-import { lastAppliedAnnotation } from "../../../../shared/apply/lastApplied.ts";
 import type { ManagedFieldsEntry } from "../../../../shared/apply/model.ts";
 import { groupBy, memoize } from "../../../../shared/fieldpath/collections.ts";
-import { equalPaths, fieldPath } from "../../../../shared/fieldpath/pathElement.ts";
-import { isMap } from "../../../../shared/fieldpath/value.ts";
 import { isBookkeepingField, isDeployerMetadata } from "../../../../shared/ownership/deployers.ts";
 import { describeRemovals, type RemovedField } from "../../../../shared/ownership/fields/droppedFields.ts";
 import type { Advice, AdvisedCommand } from "../../../../shared/ownership/finding.ts";
@@ -13,7 +10,8 @@ import { getManagerRole } from "../../../../shared/ownership/roles.ts";
 import type { RetirableUnit, Snapshot } from "../../../../shared/ownership/snapshot.ts";
 import { formatFieldPaths } from "../../../../shared/ownership/text/groupByAncestor.ts";
 import { buildPatchCommand, composeCommandLine } from "../../../../shared/ownership/text/kubectlCommands.ts";
-import { capitalize, formatCount, formatList, formatObjectKey, pluralize, truncate } from "../../../../shared/ownership/words.ts";
+import { capitalize, formatCount, formatList, pluralize, truncate } from "../../../../shared/ownership/words.ts";
+import type { Consequence } from "../../resolutions/consequences.ts";
 import type { Retirement, RetirementStep } from "./planRetirement.ts";
 
 /** A deployer's name in a sentence. Flux has two controllers, so its display name would not say which one is meant. */
@@ -41,15 +39,16 @@ export function adviseRetirement(snapshot: Snapshot, retirement: Retirement): Ad
   // Tracking labels go with every retirement, and are listed only in the preview.
   const removals = describeRemovals(
     snapshot,
-    step.removed.flatMap(splitMetadataMap).filter(({ path }) => !isTrackingField(snapshot, path)),
+    step.removed.filter(({ path }) => !isTrackingField(snapshot, path)),
     "s",
   );
   const deployerCount = listRetiredDeployers(snapshot, retirement).length;
   const handOver =
     deployerCount === 0 ? "merge the old entry into the current one" : `take over ${pluralize(deployerCount, "its", "their")} fields`;
+  const restartsPods = step.immediate.some(({ category }) => category === "restart");
   const action =
     step.method === "remove"
-      ? `remove ${formatFieldPaths(step.removed)} from the live object`
+      ? `remove ${formatFieldPaths(step.removed)} from the live object${restartsPods ? ", which restarts the pods" : ""}`
       : `${handOver}${removals.length === 0 ? "" : `: the next apply then ${formatList(removals)}`}`;
   const activeUnits = listOtherUnits(snapshot, retirement).filter(({ presence }) => presence !== "unknown");
   const sentences =
@@ -61,19 +60,6 @@ export function adviseRetirement(snapshot: Snapshot, retirement: Retirement): Ad
   const command = getCommandBuilder(snapshot)(retirement);
   const scriptHint = command === undefined ? ["kubectl ownership migrate --retire writes the script for that"] : [];
   return { advice: [...sentences, ...scriptHint].join(". "), command };
-}
-
-/** "Deletes labels" would not say which, so a whole map of labels or annotations is told key by key. */
-function splitMetadataMap(field: RemovedField): readonly RemovedField[] {
-  const { path, live, becomes, others } = field;
-  const section = ["labels", "annotations"].find((name) => equalPaths(path, fieldPath("metadata", name)));
-  if (section === undefined || !isMap(live) || live.size === 0 || becomes !== "none" || others.length > 0) return [field];
-  return [...live].map(([key, value]) => ({
-    ...field,
-    path: fieldPath("metadata", section, key),
-    // The annotation's value is a whole manifest, which is not worth quoting.
-    live: key === lastAppliedAnnotation ? new Map() : value,
-  }));
 }
 
 function isTrackingField({ object }: Snapshot, path: RemovedField["path"]): boolean {
@@ -110,28 +96,59 @@ function describePurpose(snapshot: Snapshot, retirement: Retirement, { method }:
   return deployerNames === undefined ? "merge the old entry" : `take over from ${truncate(deployerNames, 28)}`;
 }
 
-/** The whole preview, as sentences: what to do first, what passes, what is then deleted or reset, and what stays. */
-export function describeRetirement(snapshot: Snapshot, retirement: Retirement): readonly string[] {
+/** The preview of one object, in parts, so that what several objects share can be said once. */
+export interface RetirementPreview {
+  /** What must be done before the command. */
+  readonly firstSteps: readonly string[];
+  /** Such as `12 fields pass from "helm" to "ci"`. */
+  readonly handOver: string | undefined;
+  readonly immediate: readonly Consequence[];
+  readonly ofNextApply: readonly Consequence[];
+  /** What stays with the old manager, and what still stops the next apply. */
+  readonly caveats: readonly string[];
+}
+
+export function previewRetirement(snapshot: Snapshot, retirement: Retirement): RetirementPreview {
   const { entries, step, withheld } = retirement;
-  const { applier, object } = snapshot;
+  const { applier } = snapshot;
   const managerNames = formatList([...new Set(entries.map(({ manager }) => `"${manager}"`))]);
-  const objectName = formatObjectKey({ ...object, name: object.name ?? "" });
-  const passedPaths = (step?.passedPaths ?? []).map((path) => ({ path }));
-  const subject = step?.method === "remove" ? "The command" : "The next apply then";
-  const removals = (step?.removed ?? []).flatMap((field) => describeRemovals(snapshot, splitMetadataMap(field), "s"));
+  const passedCount = step?.passedPaths.length ?? 0;
+  const conflicts = (step?.conflictPaths ?? []).map((path) => ({ path }));
+  return {
+    firstSteps: listOtherUnits(snapshot, retirement).map(describeFirstStep),
+    handOver:
+      passedCount > 0 && applier.decided
+        ? `${formatCount(passedCount, "field")} ${pluralize(passedCount, "passes", "pass")} from ${managerNames} to "${applier.manager}"`
+        : undefined,
+    immediate: step?.immediate ?? [],
+    ofNextApply: step?.ofNextApply ?? [],
+    caveats: [
+      ...[...groupBy(withheld, ({ harm }) => harm)].map(
+        ([harm, fields]) =>
+          `${formatFieldPaths(fields)} ${pluralize(fields.length, "stays", "stay")} with ${managerNames}: taking ${pluralize(fields.length, "it", "them")} would ${harm}`,
+      ),
+      ...(conflicts.length === 0
+        ? []
+        : [`The next apply still conflicts on ${formatFieldPaths(conflicts)}, and changes nothing until that is resolved`]),
+      ...(step !== undefined && step.ofNextApply === undefined ? ["What the next apply changes is not known"] : []),
+    ],
+  };
+}
+
+/** The whole preview, as sentences: what to do first, what passes, what then changes, gravest first, and what stays. */
+export function describeRetirement(snapshot: Snapshot, retirement: Retirement): readonly string[] {
+  const { firstSteps, handOver, immediate, ofNextApply, caveats } = previewRetirement(snapshot, retirement);
+  const changes = [...describeConsequences("The command", immediate), ...describeConsequences("The next apply then", ofNextApply)];
+  const changesNothing = changes.length === 0 && retirement.step?.ofNextApply !== undefined;
+  return [...firstSteps, ...(handOver === undefined ? [] : [handOver]), ...(changesNothing ? ["No value changes"] : changes), ...caveats];
+}
+
+function describeConsequences(subject: string, consequences: readonly Consequence[]): readonly string[] {
+  const bookkeeping = consequences.filter(({ category }) => category === "bookkeeping");
+  const verb = bookkeeping.every(({ change }) => change?.after === undefined) ? "deletes" : "changes";
   return [
-    ...listOtherUnits(snapshot, retirement).map(describeFirstStep),
-    ...(passedPaths.length > 0 && applier.decided
-      ? [
-          `${formatCount(passedPaths.length, "field")} of ${objectName} ${pluralize(passedPaths.length, "passes", "pass")} from ${managerNames} to "${applier.manager}": ${formatFieldPaths(passedPaths, 12)}`,
-        ]
-      : []),
-    ...(step !== undefined && removals.length === 0 ? ["No value changes, and the next apply deletes nothing more"] : []),
-    ...removals.map((removal) => `${subject} ${removal}`),
-    ...[...groupBy(withheld, ({ harm }) => harm)].map(
-      ([harm, fields]) =>
-        `${formatFieldPaths(fields)} ${pluralize(fields.length, "stays", "stay")} with ${managerNames}: taking ${pluralize(fields.length, "it", "them")} would ${harm}`,
-    ),
+    ...consequences.filter(({ category }) => category !== "bookkeeping").map(({ text }) => `${subject} ${text}`),
+    ...(bookkeeping.length === 0 ? [] : [`${subject} ${verb} ${formatFieldPaths(bookkeeping, 12)}`]),
   ];
 }
 

@@ -121,7 +121,7 @@ spec:
   test("lists all fields, and its command leaves out the replicas and the finalizer", () => {
     const [finding, ...others] = check(deployment());
     expect([finding?.fields?.length, others]).toEqual([4, []]);
-    expect(finding?.advice).toContain("the next apply then deletes labels.tier and containers[web].env.");
+    expect(finding?.advice).toContain("the next apply then deletes labels.tier and env[A].");
     expect(finding?.advice).toContain("Removing replicas would cut replicas from 6 to 1");
     expect(finding?.command?.preview?.filter((sentence) => sentence.includes(' with "helm"'))).toHaveLength(2);
     expect(fixTitles(deployment())[0]).toBe("Copy command to take over from Helm…");

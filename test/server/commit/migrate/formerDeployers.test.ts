@@ -111,6 +111,27 @@ describe("migrate --retire", () => {
     expect([code, existsSync(path.join(root, "undo-retirement.sh"))]).toEqual([1, true]);
   });
 
+  test("says once what holds for all objects, before their details", async () => {
+    const names = Array.from({ length: 15 }, (_, index) => `flags-${index}`);
+    const toLive = (name: string): string =>
+      JSON.stringify({
+        ...{ apiVersion: "v1", kind: "ConfigMap", data: { a: "x", b: "x", old: "x" } },
+        metadata: { name, namespace: "shop", uid: name, managedFields: entries },
+      });
+    const { run } = open(entries, {
+      "flags.yaml": names.map((name) => manifest.replace("flags", name)).join("---\n"),
+      "live.json": names.map(toLive).join("\n---\n"),
+    });
+    const [summary] = (await run("migrate --retire all")).stdout.split("\n\nObjects:");
+    expect(summary?.split("\n").slice(2)).toEqual(["The next apply then:", '  Value: deletes data.old ("x") (all 15 objects)']);
+  });
+
+  test("JSON has the consequences", async () => {
+    const { objects } = JSON.parse((await open(entries).run("migrate --retire all -o json")).stdout);
+    const consequence = { cause: "apply", category: "value", path: ".data.old", text: 'deletes data.old ("x")' };
+    expect(objects).toMatchObject([{ removed: [".data.old"], consequences: [consequence], conflicts: [] }]);
+  });
+
   test("the command in JSON is self-contained", async () => {
     const { commands } = JSON.parse((await open(entries).run("migrate --retire all -o json")).stdout);
     expect(commands).toEqual([expect.stringMatching(/^kubectl patch configmap\/flags --type=json -p '\[/)]);
