@@ -29,7 +29,7 @@ const mayImport: Record<string, readonly string[]> = {
   "shared/protocol/": ["shared/messages.ts"],
   "shared/settings.ts": [],
   "server/io/": ["shared/", "node:", "lru-cache", "socks", "semver/functions/"],
-  "server/checks/": ["shared/", "server/io/cluster/ports.ts", "server/io/files/processDigest.ts"],
+  "server/checks/": ["shared/", "server/io/cluster/ports.ts", "server/io/files/processDigest.ts", "diff"],
   "server/repository/": [...foundation, "server/checks/"],
   "server/unit/": [...foundation, "server/checks/", "server/repository/"],
   "server/commit/": [...foundation, "server/checks/", "server/repository/", "server/unit/"],

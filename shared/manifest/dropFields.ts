@@ -157,6 +157,13 @@ function buildRemovalEdits(text: string, root: YamlNode, { entriesByContainer }:
   return mergeRanges(ranges).map((range) => ({ range: preserveMissingFinalNewline(text, range), newText: "" }));
 }
 
+/** Builds the text edits that delete some, but not all entries of one collection. */
+export function buildEntryRemovalEdits(text: string, node: CollectionNode, entries: ReadonlySet<CollectionEntry>): readonly TextEdit[] {
+  const removedEntries = new RemovedEntryTracker();
+  for (const entry of entries) removedEntries.add(node, entry);
+  return entries.size === 0 || entries.size === node.entries.length ? [] : buildRemovalEdits(text, node, removedEntries);
+}
+
 /**
  * The text ranges to delete from a block-style collection. Each entry has its own lines, except a first entry that follows its parent's
  * dash.

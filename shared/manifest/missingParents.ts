@@ -21,16 +21,20 @@ export function addMissingParents(object: ManifestObject, writes: readonly Write
 }
 
 /** Builds the value at `depth` that has all of these writes, whose paths agree up to there. */
-function nestValues(writes: readonly [Write, ...Write[]], depth: number): Value {
+export function nestValues(writes: readonly [Write, ...Write[]], depth: number): Value {
   const whole = writes.find(({ path }) => path.length === depth);
   if (whole !== undefined) return whole.value;
   const children = [...groupBy(writes, ({ path }) => printPath(path.slice(depth, depth + 1))).values()].map((group) => ({
     element: group[0].path[depth],
     value: nestValues(group, depth + 1),
+    // A whole item is written as it is given, which may omit a key that has a default.
+    isWhole: group.some(({ path }) => path.length === depth + 1),
   }));
   if (children.every(({ element }) => element?.kind === "field"))
     return new Map(children.map(({ element, value }) => [element?.kind === "field" ? element.name : "", value]));
-  return children.map(({ element, value }) =>
-    element?.kind === "key" ? new Map([...element.keys.map((key): [string, Value] => [key.name, key.value]), ...asMap(value)]) : value,
+  return children.map(({ element, value, isWhole }) =>
+    element?.kind === "key" && !isWhole
+      ? new Map([...element.keys.map((key): [string, Value] => [key.name, key.value]), ...asMap(value)])
+      : value,
   );
 }

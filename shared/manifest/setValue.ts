@@ -3,22 +3,14 @@
  * Invariant: the result is parsed again and returned only if no other value has changed.
  */
 import { equalValues } from "../fieldpath/compare.ts";
-import { field } from "../fieldpath/pathElement.ts";
-import { isList, isMap, type Value } from "../fieldpath/value.ts";
-import { type CollectionEntry, type CollectionNode, YamlError, type YamlNode } from "../yaml/node.ts";
+import { asMap, isList, isMap, type Value } from "../fieldpath/value.ts";
+import { YamlError, type YamlNode } from "../yaml/node.ts";
 import { applyEdits } from "./applyEdits.ts";
 import { evaluateTrees, parseDocumentTrees, splitDocuments } from "./documents.ts";
-import { endOfLine, startOfLine } from "./lineIndex.ts";
+import { hasEntries, listNextEdits } from "./entryEdits.ts";
 import type { TextEdit } from "./model.ts";
 import { printYaml } from "./printYaml.ts";
-import {
-  buildAppendEntryEdit,
-  buildListRewriteEdit,
-  detectNewline,
-  printFlowOrJson,
-  printIndentedBlock,
-  type YamlSource,
-} from "./writeValues.ts";
+import { detectNewline } from "./writeValues.ts";
 
 /** A path of map keys and list indexes. An index equal to a list's length appends an item. */
 export type KeyPath = readonly (string | number)[];
@@ -34,6 +26,10 @@ export interface ParsedYamlDocument {
 /** The document at an offset of a file; undefined if it does not parse. */
 export function parseYamlDocumentAt(fileText: string, offset: number): ParsedYamlDocument | undefined {
   const { start, text } = splitDocuments(fileText).findLast((document) => document.start <= offset) ?? { start: 0, text: fileText };
+  return parseText(text, start);
+}
+
+function parseText(text: string, start: number): ParsedYamlDocument | undefined {
   const trees = evaluateTrees(parseDocumentTrees(text));
   return trees instanceof YamlError ? undefined : { start, text, root: trees[0]?.node, value: trees[0]?.value ?? null };
 }
@@ -46,6 +42,17 @@ export function withValueAtKeyPath(root: Value | undefined, [key, ...remainingKe
   if (key === undefined) return value;
   const child = withValueAtKeyPath(valueAtKeyPath(root, [key]), remainingKeys, value);
   return typeof key === "number" ? (isList(root) ? root : []).toSpliced(key, 1, child) : new Map(isMap(root) ? root : []).set(key, child);
+}
+
+/** The value without an entry, and without the maps and lists that this empties. */
+export function withoutKeyPath(root: Value, keys: KeyPath): Value {
+  const key = keys.at(-1);
+  if (key === undefined || valueAtKeyPath(root, keys) === undefined) return root;
+  const parentKeys = keys.slice(0, -1);
+  const parent = valueAtKeyPath(root, parentKeys);
+  const rest = isList(parent) ? parent.toSpliced(Number(key), 1) : new Map([...asMap(parent)].filter(([name]) => name !== key));
+  const isEmptied = [...rest].length === 0 && parentKeys.length > 0;
+  return isEmptied ? withoutKeyPath(root, parentKeys) : withValueAtKeyPath(root, parentKeys, rest);
 }
 
 /**
@@ -65,20 +72,29 @@ export function setValueInYamlText(fileText: string, offset: number, keys: KeyPa
       ? undefined
       : setValueInYamlText(fileText, offset, keys.slice(0, embeddedYamlDepth), editedEmbeddedYaml);
   }
-  const { start, text, root } = yamlDocument;
+  const { start, text } = yamlDocument;
   const expectedValue = withValueAtKeyPath(yamlDocument.value, keys, value);
-  const edit =
-    root !== undefined && hasEntries(root)
-      ? buildEditInCollection({ text, root }, root, keys, value)
-      : buildEmptyDocumentEdit(yamlDocument, expectedValue);
-  const editedText = edit && applyEdits(text, [edit]);
-  if (editedText === undefined || !equalValues(parseYamlDocumentAt(editedText, editedText.length)?.value ?? null, expectedValue))
-    return undefined;
-  return fileText.slice(0, start) + editedText + fileText.slice(start + text.length);
+  const editedText = rewriteDocument(yamlDocument, expectedValue, true) ?? rewriteDocument(yamlDocument, expectedValue, false);
+  return editedText === undefined ? undefined : fileText.slice(0, start) + editedText + fileText.slice(start + text.length);
 }
 
-function hasEntries(node: YamlNode): node is CollectionNode {
-  return "entries" in node && node.entries.length > 0;
+/** A level of nesting that changes takes up to three rounds, and each round parses the document. */
+const maxRounds = 24;
+
+function rewriteDocument(original: ParsedYamlDocument, value: Value, allowsBlocks: boolean): string | undefined {
+  let document: ParsedYamlDocument | undefined = original;
+  for (let round = 0; round < maxRounds && document !== undefined; round++) {
+    const { text, root }: ParsedYamlDocument = document;
+    if (equalValues(document.value, value)) return text;
+    const edits: readonly TextEdit[] | undefined =
+      root !== undefined && hasEntries(root)
+        ? listNextEdits({ text, root, allowsBlocks }, root, value)
+        : [buildEmptyDocumentEdit(document, value)];
+    if (edits === undefined || edits.length === 0) return undefined;
+    const editedText = applyEdits(text, edits);
+    document = parseText(editedText, 0);
+  }
+  return undefined;
 }
 
 function buildEmptyDocumentEdit({ text, root }: ParsedYamlDocument, value: Value): TextEdit {
@@ -88,37 +104,4 @@ function buildEmptyDocumentEdit({ text, root }: ParsedYamlDocument, value: Value
     range: { start: text.length, end: text.length },
     newText: text === "" || text.endsWith("\n") ? lines : detectNewline(text) + lines,
   };
-}
-
-function buildEditInCollection(
-  source: YamlSource,
-  parent: CollectionNode,
-  [key, ...remainingKeys]: KeyPath,
-  value: Value,
-): TextEdit | undefined {
-  if (key === undefined) return parent.kind === "list" && isList(value) ? buildListRewriteEdit(source, parent, value) : undefined;
-  const entry = typeof key === "number" ? parent.entries[key] : parent.entries.findLast(({ name }) => name === key);
-  const nestedValue = withValueAtKeyPath(undefined, remainingKeys, value);
-  if (entry === undefined)
-    return buildAppendEntryEdit(source, parent, [typeof key === "number" ? { kind: "index", index: key } : field(key)], nestedValue);
-  return hasEntries(entry.value)
-    ? buildEditInCollection(source, entry.value, remainingKeys, value)
-    : buildEntryReplacementEdit(source, parent, entry, nestedValue);
-}
-
-/** Builds the edit that replaces a scalar or an empty collection. A trailing comment stays on the key's line. */
-function buildEntryReplacementEdit(
-  source: YamlSource,
-  parent: CollectionNode,
-  { start, key, name = "", value: oldValueNode }: CollectionEntry,
-  value: Value,
-): TextEdit {
-  const { text } = source;
-  const isBlock = !parent.flow && (isMap(value) || isList(value) || String(value).includes("\n"));
-  if (key === undefined) return { range: oldValueNode, newText: printFlowOrJson(text, undefined, value) };
-  const end = start + text.slice(start, Math.max(oldValueNode.end, key.end + 1)).trimEnd().length;
-  if (!isBlock) return { range: { start: key.end, end }, newText: `: ${printFlowOrJson(text, undefined, value)}` };
-  const lines = printIndentedBlock(source, new Map([[name, value]]), start - startOfLine(text, start)).trimStart();
-  const [firstLineEnd, lineEnd] = [endOfLine(lines, 0), endOfLine(text, end)];
-  return { range: { start, end: lineEnd }, newText: lines.slice(0, firstLineEnd) + text.slice(end, lineEnd) + lines.slice(firstLineEnd) };
 }

@@ -92,7 +92,7 @@ function buildValueWriteEdit(object: ManifestObject, { path, value }: FieldValue
 }
 
 /** Prints a value in the original quoting style, if that style can represent it. */
-function printInQuoteStyle(style: string, value: Value): string {
+export function printInQuoteStyle(style: string, value: Value): string {
   if (typeof value !== "string" || style === "plain") return printFlowStyleYaml(value);
   return style === "single" && /^[\x20-\x7e]*$/.test(value) ? `'${value.replaceAll("'", "''")}'` : JSON.stringify(value);
 }

@@ -8,7 +8,16 @@ export { fixAll } from "./fixAll.ts";
 export { listHoverLinkFixes, listSimulatedFixes } from "./fixes.ts";
 export { type LiveField, listKeepableHandEdits, type OmittedField, selectLiveFields } from "./keepLive/liveFields.ts";
 export { isPathNamed } from "./keepLive/namedPaths.ts";
-export { buildLiveValueEdits, hasLiveValue, toWrittenPath, withLiveValue } from "./keepLive/writeLiveValue.ts";
+export {
+  buildLiveValueEdits,
+  type FieldChange,
+  hasLiveValue,
+  holdsMaskedValue,
+  listItemKeys,
+  listWrittenChanges,
+  toWrittenPath,
+  withLiveValue,
+} from "./keepLive/writeLiveValue.ts";
 export {
   dropsLastingEdit,
   findResetPrevention,
@@ -22,6 +31,7 @@ export {
   withoutManifestFields,
 } from "./leaveField.ts";
 export { breaksObjectCreation, causesNewError, causesNewFailure, simulateEdits } from "./simulate.ts";
+export { computeTextEdits } from "./textEdits.ts";
 export { addRemarkToTitle, droppedEditRemark, fitFieldIntoTitle, fitTextIntoTitle, maxTitleLength } from "./titles.ts";
 export { isExportedFromCluster } from "./unowned/candidates.ts";
 export { describeWhatNewClusterLacks, findUnownedFields, type UnownedField } from "./unowned/unownedFields.ts";

@@ -1,6 +1,5 @@
 /** "Leave it to its owner": the findings that it is offered for, and its place in their menu. */
 
-import { computeSpanningEdit } from "../../../shared/manifest/applyEdits.ts";
 import { type Range, rangesTouch } from "../../../shared/manifest/model.ts";
 import { hasItemsToKeep } from "../../../shared/ownership/controllers.ts";
 import type { Finding } from "../../../shared/ownership/finding.ts";
@@ -8,7 +7,7 @@ import { getForceConflictsOption } from "../../../shared/ownership/managers.ts";
 import { type FieldConflict, findContestedField } from "../../../shared/ownership/predict.ts";
 import type { Snapshot } from "../../../shared/ownership/snapshot.ts";
 import { formatOwnerNames, formatShortFieldPath, formatShortValue } from "../../../shared/ownership/words.ts";
-import { fitTextIntoTitle, needsIgnoreRule, resolutionFixIds } from "../../checks/fixes/public.ts";
+import { computeTextEdits, fitTextIntoTitle, needsIgnoreRule, resolutionFixIds } from "../../checks/fixes/public.ts";
 import { findDispute, listProposals, recommendIntent } from "../../checks/resolutions/public.ts";
 import { describeForceDamage, isInjectedValue } from "../../checks/rules/public.ts";
 import type { RenderedUnit } from "../../repository/catalog/public.ts";
@@ -133,7 +132,7 @@ export function collectUnrenderedTexts({ sources }: QueryContext, { rendering: {
 
 export function toFileEdits({ sources }: QueryContext, path: string, text: string, editedText: string): FileEdits {
   const uri = sources.openFiles.listAll().find((file) => file.path === path && file.rendered === undefined)?.uri;
-  return { path, uri, text, edits: [computeSpanningEdit(text, editedText)] };
+  return { path, uri, text, edits: computeTextEdits(text, editedText) };
 }
 
 export function listFileEdits(context: QueryContext, edit: Pick<FoundEdit, "texts" | "textsBefore">): readonly FileEdits[] {

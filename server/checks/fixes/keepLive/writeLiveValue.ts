@@ -1,45 +1,89 @@
-/** Writes one live value into a manifest, as text or as a value, also where the manifest lacks the field's parents. */
+/**
+ * Sets or removes one field of a manifest, as text or as a value, also where the manifest lacks the field's parents.
+ * Invariant: no value of a Secret is written.
+ */
 import { equalValues } from "../../../../shared/fieldpath/compare.ts";
-import { type FieldPath, fieldPath, isAtOrBelow } from "../../../../shared/fieldpath/pathElement.ts";
-import { isList, type Value } from "../../../../shared/fieldpath/value.ts";
-import { computeSpanningEdit } from "../../../../shared/manifest/applyEdits.ts";
-import { toKeyPath } from "../../../../shared/manifest/keyPaths.ts";
+import { type FieldPath, fieldPath, isAtOrBelow, serializePathElement } from "../../../../shared/fieldpath/pathElement.ts";
+import { asMap, isList, someString, type Value } from "../../../../shared/fieldpath/value.ts";
+import { findKeyPathAtOffset, toKeyPath } from "../../../../shared/manifest/keyPaths.ts";
+import { nestValues } from "../../../../shared/manifest/missingParents.ts";
 import type { TextEdit } from "../../../../shared/manifest/model.ts";
-import { type KeyPath, setValueInYamlText, valueAtKeyPath, withValueAtKeyPath } from "../../../../shared/manifest/setValue.ts";
-import { buildValueWriteEdits, editsYieldIntendedValues } from "../../../../shared/manifest/writeValues.ts";
-import type { Snapshot } from "../../../../shared/ownership/snapshot.ts";
+import {
+  parseYamlDocumentAt,
+  setValueInYamlText,
+  valueAtKeyPath,
+  withoutKeyPath,
+  withValueAtKeyPath,
+} from "../../../../shared/manifest/setValue.ts";
+import { describeMaskTokens } from "../../../../shared/ownership/secrets.ts";
+import { getUpToDateLiveObject, type Snapshot } from "../../../../shared/ownership/snapshot.ts";
 import type { SchemaType } from "../../../../shared/schema/model.ts";
-import { findExistingPathPrefix, valueAtPath } from "../../../../shared/typed/atPath.ts";
-import { rewriteValue } from "../rewriteValue.ts";
-import type { LiveField } from "./liveFields.ts";
+import { findExistingPathPrefix, listValueChildren, typeAtPath, valueAtPath } from "../../../../shared/typed/atPath.ts";
+import { computeTextEdits } from "../textEdits.ts";
 
-type FieldValue = Pick<LiveField, "path" | "live">;
+/** The value that a field is to have in the manifest: the live one, or any other. Undefined removes the field, and parents that this empties. */
+export interface FieldChange {
+  readonly path: FieldPath;
+  readonly live: Value | undefined;
+}
 
 /** The edits of the manifest's document; undefined if its text cannot be edited that way. */
-export function buildLiveValueEdits(snapshot: Snapshot, field: FieldValue): readonly TextEdit[] | undefined {
-  const { document, object, kind } = snapshot;
-  const { path, live } = field;
-  const writes = [{ path, value: live }];
-  const sent = valueAtPath(object.value, path, kind.type);
-  const edits = sent === undefined ? buildValueWriteEdits(object, writes, kind.type) : rewriteValue(snapshot, path, sent, live);
-  if (edits !== undefined) return edits;
-  // What remains are missing or empty parents, and block scalars. The items of a List do not start at the document's root.
-  const keys =
-    document.objects[0]?.source.root === object.source.root && document.objects.length === 1
-      ? findKeys(object.value, field, kind.type)
-      : undefined;
-  const text = keys && setValueInYamlText(document.text, document.text.length, keys, live);
-  const spanningEdits = text === undefined ? undefined : [computeSpanningEdit(document.text, text)];
-  return spanningEdits && editsYieldIntendedValues(object, writes, spanningEdits, kind.type) ? spanningEdits : undefined;
+export function buildLiveValueEdits(snapshot: Snapshot, change: FieldChange): readonly TextEdit[] | undefined {
+  const { object, kind, live } = snapshot;
+  const { text, root } = object.source;
+  const document = parseYamlDocumentAt(text, root.start);
+  if (document?.root === undefined || document.start + document.root.end < root.end || holdsMaskedValue(change)) return undefined;
+  // The items of a List do not start at the document's root. The text's own value is edited, since the snapshot's may be masked.
+  const keys = findKeyPathAtOffset(document.root, root.start - document.start);
+  const editedObject = listWrittenChanges(snapshot, change).reduce(
+    (value, writtenChange) => withLiveValue(value, writtenChange, kind.type, getUpToDateLiveObject(live)),
+    valueAtKeyPath(document.value, keys) ?? null,
+  );
+  const editedText = setValueInYamlText(text, root.start, keys, editedObject);
+  return editedText === undefined ? undefined : computeTextEdits(text, editedText);
 }
 
-export function withLiveValue(object: Value, field: FieldValue, type: SchemaType): Value {
-  return withValueAtKeyPath(object, findKeys(object, field, type), field.live);
+export function holdsMaskedValue({ live }: FieldChange): boolean {
+  return live !== undefined && someString(live, (text) => describeMaskTokens(text, () => "") !== text);
 }
 
-export function hasLiveValue(object: Value | undefined, { path, live }: FieldValue, type: SchemaType): boolean {
+/** A new list item goes to its position in `liveObject`, and otherwise to the end. */
+export function withLiveValue(object: Value, { path, live }: FieldChange, type: SchemaType, liveObject?: Value): Value {
+  const existingPath = findExistingPathPrefix(object, path, type);
+  const keys = toKeyPath(object, existingPath, type) ?? [];
+  const newElement = path[existingPath.length];
+  if (live === undefined) return newElement === undefined ? withoutKeyPath(object, keys) : object;
+  if (newElement === undefined) return withValueAtKeyPath(object, keys, live);
+  const parent = valueAtKeyPath(object, keys);
+  const addition = nestValues([{ path, value: live }], existingPath.length);
+  if (!isList(addition)) return withValueAtKeyPath(object, keys, new Map([...asMap(parent), ...asMap(addition)]));
+  const position = findLivePosition(object, [...existingPath, newElement], type, liveObject);
+  return withValueAtKeyPath(object, keys, (isList(parent) ? parent : []).toSpliced(position, 0, ...addition));
+}
+
+/** The index for a new item: after all items that precede it in the live list, and then before the first one that follows it. */
+function findLivePosition(object: Value, itemPath: FieldPath, type: SchemaType, liveObject: Value | undefined): number {
+  const itemKeys = listItemKeys(object, itemPath.slice(0, -1), type);
+  const liveKeys = listItemKeys(liveObject, itemPath.slice(0, -1), type);
+  const element = itemPath.at(-1);
+  const liveIndex = element === undefined || element.kind === "index" ? -1 : liveKeys.indexOf(serializePathElement(element));
+  if (liveIndex < 0) return itemKeys.length;
+  const earlierKeys = new Set(liveKeys.slice(0, liveIndex));
+  const laterKeys = new Set(liveKeys.slice(liveIndex));
+  const lastEarlierIndex = itemKeys.findLastIndex((key) => earlierKeys.has(key));
+  const position = itemKeys.findIndex((key, index) => index > lastEarlierIndex && laterKeys.has(key));
+  return position < 0 ? itemKeys.length : position;
+}
+
+/** The identities of a list's items, in their order. */
+export function listItemKeys(object: Value | undefined, listPath: FieldPath, type: SchemaType): readonly string[] {
+  const list = valueAtPath(object, listPath, type);
+  return isList(list) ? listValueChildren(list, typeAtPath(type, listPath)).map(({ element }) => serializePathElement(element)) : [];
+}
+
+export function hasLiveValue(object: Value | undefined, { path, live }: FieldChange, type: SchemaType): boolean {
   const value = valueAtPath(object, path, type);
-  return value !== undefined && equalValues(value, live);
+  return value === undefined || live === undefined ? object !== undefined && value === live : equalValues(value, live);
 }
 
 /** The path at which the manifest has a live field. The server stores a Secret's `stringData` as `data`, where it wins. */
@@ -49,13 +93,8 @@ export function toWrittenPath({ object, kind }: Pick<Snapshot, "object" | "kind"
   return valueAtPath(object.value, stringDataPath, kind.type) === undefined ? path : stringDataPath;
 }
 
-/** The keys at which the field is, or would be added. A new item goes to the end of its list. */
-function findKeys(object: Value, { path }: FieldValue, type: SchemaType): KeyPath {
-  const existingPath = findExistingPathPrefix(object, path, type);
-  const keys = [...(toKeyPath(object, existingPath, type) ?? [])];
-  for (const element of path.slice(existingPath.length)) {
-    const parent = valueAtKeyPath(object, keys);
-    keys.push(element.kind === "field" ? element.name : isList(parent) ? parent.length : 0);
-  }
-  return keys;
+/** A key of a Secret is removed from both `stringData` and `data`, since the one would bring back the other. */
+export function listWrittenChanges(snapshot: Pick<Snapshot, "object" | "kind">, change: FieldChange): readonly FieldChange[] {
+  const writtenPath = change.live === undefined ? toWrittenPath(snapshot, change.path) : change.path;
+  return writtenPath === change.path ? [change] : [{ path: writtenPath, live: undefined }, change];
 }

@@ -44,9 +44,11 @@ function replaceScalarInSource(
   const { start, end } = source.value;
   if (!doAllUsesMatchLiveValue(fix, sourceValue, (otherSource) => otherSource.file === source.file && otherSource.value.start === start))
     return undefined;
-  const isQuoted = typeof sourceValue === "string" && file.text[start] === '"';
+  const isQuoted = typeof sourceValue === "string" && file.text[start] === '"' && end - start < file.text.length;
   const newText = isQuoted ? JSON.stringify(sourceValue) : source.isText ? String(sourceValue) : printFlowStyleYaml(sourceValue);
-  return file.text.slice(start, end).includes("\n") ? undefined : [{ range: source.value, newText }];
+  // A generator's input file is the value itself, however many lines it has.
+  const isWholeFile = source.isText && start === 0 && end === file.text.length;
+  return file.text.slice(start, end).includes("\n") && !isWholeFile ? undefined : [{ range: source.value, newText }];
 }
 
 /** Adds values to the object's manifest or patch in this file, provided that no other file contributes to the same field. */

@@ -1,10 +1,20 @@
 /** Applies a fix to a single kustomize overlay by writing a patch, when the field is set in a local or remote base. */
 
 import path from "node:path";
-import { equalValues } from "../../../../shared/fieldpath/compare.ts";
 import { comparePathElements } from "../../../../shared/fieldpath/pathElement.ts";
-import { fromPlainJson, isCollection, isList, isMap, listAt, stringAt, type Value, valueAt } from "../../../../shared/fieldpath/value.ts";
+import {
+  fromPlainJson,
+  isCollection,
+  isList,
+  isMap,
+  listAt,
+  listScalars,
+  stringAt,
+  type Value,
+  valueAt,
+} from "../../../../shared/fieldpath/value.ts";
 import { splitDocuments } from "../../../../shared/manifest/documents.ts";
+import { findExtraItems } from "../../../../shared/manifest/entryEdits.ts";
 import { printYaml } from "../../../../shared/manifest/printYaml.ts";
 import {
   type KeyPath,
@@ -18,6 +28,7 @@ import { jsonPointerToFieldPath, listValueChildren, typeAtPath } from "../../../
 import { fitFieldIntoTitle } from "../../../checks/fixes/public.ts";
 import { kustomizationNames } from "../../../io/files/public.ts";
 import type { RenderedUnit } from "../../../repository/catalog/public.ts";
+import { toPatchTarget } from "../../../repository/deployers/public.ts";
 import type { FieldSource, RenderedObject } from "../../../repository/render/public.ts";
 import type { TextsByPath } from "./leave/candidate.ts";
 import type { OverlayOrValuesEdit, RenderedObjectFix, ValueChange } from "./renderedFix.ts";
@@ -51,6 +62,27 @@ export function writeOverlayPatch(fix: OverlayChanges, texts: TextsByPath): Patc
   const [overlay, patchHeader] = [findOverlayDocument(fix.build, texts), buildPatchHeader(fix)];
   if (overlay === undefined || patchHeader === undefined) return undefined;
   return extendExistingPatch(fix, overlay, patchHeader, texts) ?? addPatchToKustomization(fix, overlay, patchHeader, texts);
+}
+
+/**
+ * Writes the changes as a JSON patch, which runs last and merges nothing. It selects the object by its rendered name, and so also serves
+ * objects whose written name is unknown, such as those of `helmCharts`.
+ */
+export function writeOverlayJsonPatch(fix: OverlayChanges, texts: TextsByPath): PatchedFile | undefined {
+  const overlay = findOverlayDocument(fix.build, texts);
+  if (overlay === undefined) return undefined;
+  const writtenName = stringAt(buildPatchHeader(fix), "metadata", "name");
+  const { kind, name } = toOverlayPatchTarget(overlay.value, fix.object.value);
+  return appendPatch(overlay, { target: { kind, name: writtenName ?? name }, patch: printJsonPatch(fix) }, texts);
+}
+
+/** Patches run before the overlay's own prefix and suffix are added. */
+export function toOverlayPatchTarget(overlay: Value, object: Value): { readonly kind: string; readonly name: string } {
+  const prefix = stringAt(overlay, "namePrefix") ?? "";
+  const suffix = stringAt(overlay, "nameSuffix") ?? "";
+  const { kind, name } = toPatchTarget(object);
+  const isRenamed = name.startsWith(prefix) && name.endsWith(suffix);
+  return { kind, name: isRenamed ? name.slice(prefix.length, name.length - suffix.length) : name };
 }
 
 /** Finds the unit's own kustomization. */
@@ -110,7 +142,9 @@ function canOverlayPatchSetField(
   return [...object.sources].every(([sourcePointer, source]) => {
     if (sourcePointer !== jsonPointer && !sourcePointer.startsWith(`${jsonPointer}/`)) return true;
     const { file, around, writtenBy } = source.remoteBaseSource ?? source;
-    const isUntransformed = around === undefined ? isCollection(valueAtKeyPath(object.value, keys)) : around.before + around.after === "";
+    const value = valueAtKeyPath(object.value, keys);
+    const isUntransformed =
+      around === undefined ? isCollection(value) || String(value).includes("\n") : around.before + around.after === "";
     const isPatchValueFinal = isUntransformed || (keys.at(-1) === "image" && valueAt(overlay.value, "images") === undefined);
     return isPatchValueFinal && !isOverlayOrDeployerFile(file) && writtenBy === undefined;
   });
@@ -188,16 +222,27 @@ function addPatchToKustomization(
   texts: TextsByPath,
 ): PatchedFile | undefined {
   const { changes, snapshot } = fix;
-  const printPatch = (value: Value): string => printYaml(value, { indent: 2, indentSeq: true }).trimEnd();
   const patchEntry = changes.every((change) => findKeysInPatch(fix, patchHeader, change) !== undefined)
     ? { patch: printPatch(changes.reduce((patch, { keys, value }) => withValueAtKeyPath(patch, keys, value ?? null), patchHeader)) }
-    : {
-        target: { kind: snapshot.object.kind, name: stringAt(patchHeader, "metadata", "name") },
-        patch: printPatch(changes.flatMap((change) => toJsonPatchOperations(fix, change))),
-      };
+    : { target: { kind: snapshot.object.kind, name: stringAt(patchHeader, "metadata", "name") }, patch: printJsonPatch(fix) };
+  return appendPatch(overlay, patchEntry, texts);
+}
+
+function appendPatch(overlay: LocatedYamlValue, patchEntry: object, texts: TextsByPath): PatchedFile | undefined {
   const entryKeys = ["patches", listAt(overlay.value, "patches").length];
   const text = setValueInYamlText(texts.get(overlay.file) ?? "", overlay.offset, entryKeys, fromPlainJson(patchEntry));
   return text === undefined ? undefined : { file: overlay.file, text };
+}
+
+/** Kustomize trims a patch, and with it the last line break of a block scalar at its end. A comment keeps that line break inside. */
+function printPatch(patch: Value): string {
+  const text = printYaml(patch, { indent: 2, indentSeq: true });
+  const endsWithLineBreak = String(listScalars(patch).at(-1)).endsWith("\n");
+  return endsWithLineBreak ? `${text}# This line keeps the line break above.` : text.trimEnd();
+}
+
+function printJsonPatch(fix: OverlayChanges): string {
+  return printPatch(fix.changes.flatMap((change) => toJsonPatchOperations(fix, change)));
 }
 
 /**
@@ -205,16 +250,31 @@ function addPatchToKustomization(
  * a different item there.
  */
 function toJsonPatchOperations({ object }: OverlayChanges, { keys, value }: ValueChange): readonly Value[] {
+  const testItem = (itemKeys: KeyPath, item: Value | undefined): readonly Value[] => {
+    const name = valueAt(item, "name");
+    if (name !== undefined) return [createPatchOperation("test", [...itemKeys, "name"], name)];
+    return item === undefined ? [] : [createPatchOperation("test", itemKeys, item)];
+  };
   const testOperations = keys.flatMap((key, depth) => {
     const itemKeys = keys.slice(0, depth + 1);
-    const identifierKeys = isMap(valueAtKeyPath(object.value, itemKeys)) ? [...itemKeys, "name"] : itemKeys;
-    const itemIdentifier = typeof key === "number" ? valueAtKeyPath(object.value, identifierKeys) : undefined;
-    return itemIdentifier === undefined ? [] : [createPatchOperation("test", identifierKeys, itemIdentifier)];
+    const item = typeof key === "number" ? valueAtKeyPath(object.value, itemKeys) : undefined;
+    // An item without a name cannot be tested whole, since an earlier operation may have changed it.
+    return isMap(item) && !item.has("name") && depth < keys.length - 1 ? [] : testItem(itemKeys, item);
   });
   const oldValue = valueAtKeyPath(object.value, keys);
-  // Append the new items instead of replacing the list, so that the existing items still come from the base.
-  if (isList(oldValue) && isList(value) && equalValues(oldValue, value.slice(0, oldValue.length)))
-    return [...testOperations, ...value.slice(oldValue.length).map((item) => createPatchOperation("add", [...keys, "-"], item))];
+  // Add and remove single items instead of replacing the list, so that the other items still come from the base.
+  if (isList(oldValue) && isList(value)) {
+    const additions = findExtraItems(value, oldValue)?.flatMap((index, addedCount) => {
+      const [nextItem] = oldValue.slice(index - addedCount);
+      const addition = createPatchOperation("add", [...keys, nextItem === undefined ? "-" : index], value[index]);
+      return [...testItem([...keys, index], nextItem), addition];
+    });
+    const removals = findExtraItems(oldValue, value)
+      ?.toReversed()
+      .flatMap((index) => [...testItem([...keys, index], oldValue[index]), createPatchOperation("remove", [...keys, index])]);
+    const itemOperations = additions ?? removals;
+    if (itemOperations !== undefined) return [...testOperations, ...itemOperations];
+  }
   return [
     ...testOperations,
     createPatchOperation(value === undefined ? "remove" : oldValue === undefined ? "add" : "replace", keys, value),

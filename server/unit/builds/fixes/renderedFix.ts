@@ -5,7 +5,7 @@
 
 import { equalValues } from "../../../../shared/fieldpath/compare.ts";
 import { appendToPointer, toJsonPointer } from "../../../../shared/fieldpath/jsonPointer.ts";
-import { isCollection, isList, isMap, type Value } from "../../../../shared/fieldpath/value.ts";
+import { isCollection, isList, isMap, stringAt, type Value, type ValueList } from "../../../../shared/fieldpath/value.ts";
 import { applyEdits } from "../../../../shared/manifest/applyEdits.ts";
 import { shiftEdits, type TextEdit } from "../../../../shared/manifest/model.ts";
 import { parseDocument } from "../../../../shared/manifest/parseDocument.ts";
@@ -72,9 +72,19 @@ export function listValueChanges(before: Value | undefined, after: Value | undef
     return [...new Set([...before.keys(), ...after.keys()])].flatMap((key) =>
       listValueChanges(before.get(key), after.get(key), [...keys, key]),
     );
-  if (isList(before) && isList(after) && before.length === after.length)
+  if (isList(before) && isList(after) && before.length === after.length && !movesNamedItem(before, after))
     return before.flatMap((value, index) => listValueChanges(value, after[index], [...keys, index]));
   return createChange([before, after].some(isCollection));
+}
+
+/** Changed in place, the items would swap their fields, and a patch that selects them by name would go wrong. */
+function movesNamedItem(before: ValueList, after: ValueList): boolean {
+  const oldNames = before.map((item) => stringAt(item, "name"));
+  const knownNames = new Set(oldNames);
+  return after.some((item, index) => {
+    const name = stringAt(item, "name");
+    return name !== undefined && name !== oldNames[index] && knownNames.has(name);
+  });
 }
 
 /**

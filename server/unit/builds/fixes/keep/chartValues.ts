@@ -3,84 +3,193 @@
  * annotation. The caller confirms a guess by rendering.
  */
 import path from "node:path";
+import { equalValues } from "../../../../../shared/fieldpath/compare.ts";
 import { toJsonPointer } from "../../../../../shared/fieldpath/jsonPointer.ts";
-import { isList, isMap, stringAt, type Value, valueAt } from "../../../../../shared/fieldpath/value.ts";
-import { toKeyPath } from "../../../../../shared/manifest/keyPaths.ts";
-import { type KeyPath, setValueInYamlText } from "../../../../../shared/manifest/setValue.ts";
+import type { FieldPath } from "../../../../../shared/fieldpath/pathElement.ts";
+import {
+  asMap,
+  isCollection,
+  isList,
+  isMap,
+  stringAt,
+  type Value,
+  type ValueList,
+  valueAt,
+} from "../../../../../shared/fieldpath/value.ts";
+import { removeValueFromYamlText, toKeyPath } from "../../../../../shared/manifest/keyPaths.ts";
+import { orderKeysLike } from "../../../../../shared/manifest/neighbourStyle.ts";
+import { type KeyPath, setValueInYamlText, valueAtKeyPath } from "../../../../../shared/manifest/setValue.ts";
 import { capitalize } from "../../../../../shared/ownership/words.ts";
 import type { SchemaType } from "../../../../../shared/schema/model.ts";
-import type { LiveField } from "../../../../checks/fixes/public.ts";
+import { findExistingPathPrefix, valueAtPath } from "../../../../../shared/typed/atPath.ts";
+import type { FieldChange } from "../../../../checks/fixes/public.ts";
 import type { RenderedUnit } from "../../../../repository/catalog/public.ts";
-import type { RenderedObject, ValuesProbe } from "../../../../repository/render/public.ts";
+import type { FieldSource, RenderedObject, ValuesProbe } from "../../../../repository/render/public.ts";
 import { type OverlayOrValuesEdit, stripPrefixAndSuffix } from "../renderedFix.ts";
 import { locateReleaseValues } from "../valuesLocation.ts";
 
 interface ValueWrite {
   readonly keys: KeyPath;
-  readonly value: Value;
+  /** Undefined deletes the value from the user's file. */
+  readonly value: Value | undefined;
+}
+
+/** The writes that are tried together. */
+type Guess = readonly ValueWrite[];
+
+interface ChartField {
+  readonly unit: RenderedUnit;
+  readonly object: RenderedObject;
+  /** The object as the chart is to render it. */
+  readonly fixedObject: Value;
+  readonly change: FieldChange;
+  readonly type: SchemaType;
+}
+
+interface ProbedField extends ChartField {
+  readonly probe: ValuesProbe;
+  /** The release's values, by their keys joined with line breaks. */
+  readonly valuesByKey: ReadonlyMap<string, Value>;
 }
 
 /** Each guess costs one run of Helm. */
 const maxGuesses = 12;
 
-export function guessChartValueEdits(
-  unit: RenderedUnit,
-  object: RenderedObject,
-  field: LiveField,
-  type: SchemaType,
-): readonly OverlayOrValuesEdit[] {
+export function guessChartValueEdits(chartField: ChartField): readonly OverlayOrValuesEdit[] {
+  const { unit } = chartField;
   const location = unit.release && locateReleaseValues(unit, unit.release);
   const probe = unit.rendering.probeValues?.();
   if (location === undefined || probe === undefined) return [];
-  const guesses = [...listTracedWrites(object, field, type), ...listWritesByName(unit, probe, object, field)];
-  return guesses.slice(0, maxGuesses).flatMap((writes) => {
+  const valuesByKey = new Map([...probe.defaults.values(), ...probe.given].map(({ keys, value }) => [keys.join("\n"), value]));
+  const field = { ...chartField, probe, valuesByKey };
+  // kubectl and kustomize may drop a null from a HelmRelease or an Application before Helm sees it.
+  const losesNull = unit.deployer !== undefined && location.keys.length > 0;
+  const guesses = [...listTracedWrites(field), ...listWritesIntoLists(field), ...listWritesByName(field)].filter(
+    (writes) => writes.length > 0 && !(losesNull && writes.some(({ value }) => value === null)),
+  );
+  const editsByText = new Map<string, OverlayOrValuesEdit>();
+  for (const writes of guesses) {
+    if (editsByText.size === maxGuesses) break;
     let text = unit.rendering.files.get(location.file);
-    for (const { keys, value } of writes)
-      text = text === undefined ? undefined : setValueInYamlText(text, location.offset, [...location.keys, ...keys], value);
-    const title = `Set ${writes[0]?.keys.join(".")} in ${path.basename(location.file)}`;
-    return text === undefined ? [] : [{ title, file: location.file, text }];
+    for (const { keys, value } of writes) {
+      if (text === undefined) break;
+      const keysInFile = [...location.keys, ...keys];
+      // Helm's `toYaml` sorts the keys, so their order is taken from the value as it is written.
+      text =
+        value === undefined
+          ? removeValueFromYamlText(text, location.offset, keysInFile)
+          : setValueInYamlText(text, location.offset, keysInFile, orderKeysLike(value, [valuesByKey.get(keys.join("\n")) ?? null]));
+    }
+    const name = writes[0]?.keys.join(".");
+    const title = `${writes[0]?.value === undefined ? `Remove ${name} from` : `Set ${name} in`} ${path.basename(location.file)}`;
+    if (text !== undefined && !editsByText.has(text)) editsByText.set(text, { title, file: location.file, text });
+  }
+  return [...editsByText.values()];
+}
+
+/**
+ * The value that sets the field, or a list or map around it. Only rendering shows whether a template takes 0, false or "" for "not set", and
+ * whether a key is gone once the user's file lacks it, or needs a null against the chart's default.
+ */
+function listTracedWrites({ object, fixedObject, change, type }: ProbedField): readonly Guess[] {
+  const fieldKeys = toKeyPath(object.value, findExistingPathPrefix(object.value, change.path, type), type) ?? [];
+  return fieldKeys.flatMap((_, height): readonly Guess[] => {
+    const keys = fieldKeys.slice(0, fieldKeys.length - height);
+    const chartValue = object.sources.get(toJsonPointer(keys))?.chartValue ?? inferMapValue(object, keys);
+    if (chartValue === undefined) return [];
+    const wanted = valueAtKeyPath(fixedObject, keys);
+    if (wanted !== undefined && !isCollection(wanted)) {
+      const value = stripPrefixAndSuffix(wanted, chartValue.around);
+      return value === undefined ? [] : [[{ keys: chartValue.path, value }]];
+    }
+    const writes = listDifferingValues(valueAtKeyPath(object.value, keys), wanted, chartValue.path);
+    return [writes, writes.map((write) => ({ ...write, value: write.value ?? null }))];
   });
 }
 
-/** The field's own value. Only rendering shows whether a template takes 0, false or "" for "not set". */
-function listTracedWrites(object: RenderedObject, field: LiveField, type: SchemaType): readonly (readonly ValueWrite[])[] {
-  const keys = toKeyPath(object.value, field.path, type);
-  const chartValue = keys && object.sources.get(toJsonPointer(keys))?.chartValue;
-  const value = chartValue && stripPrefixAndSuffix(field.live, chartValue.around);
-  return chartValue === undefined || value === undefined ? [] : [[{ keys: chartValue.path, value }]];
+/** A map that Helm merges from several files has no source of its own, but its entries lead to it. */
+function inferMapValue(
+  { value, sources }: RenderedObject,
+  keys: KeyPath,
+): Pick<NonNullable<FieldSource["chartValue"]>, "path" | "around"> | undefined {
+  for (const name of asMap(valueAtKeyPath(value, keys)).keys()) {
+    const valueKeys = sources.get(toJsonPointer([...keys, name]))?.chartValue?.path;
+    if (valueKeys?.at(-1) === name && valueKeys.length > 1) return { path: valueKeys.slice(0, -1), around: undefined };
+  }
+  return undefined;
+}
+
+/** Helm merges maps but replaces lists. */
+function listDifferingValues(before: Value | undefined, after: Value | undefined, keys: KeyPath): Guess {
+  if (before !== undefined && after !== undefined && equalValues(before, after)) return [];
+  if (!isMap(before) || !isMap(after)) return [{ keys, value: after ?? (isList(before) ? [] : undefined) }];
+  return [...new Set([...before.keys(), ...after.keys()])].flatMap((key) =>
+    listDifferingValues(before.get(key), after.get(key), [...keys, key]),
+  );
+}
+
+/** Tries the values that give a part of a list around the field, such as `extraArgs` after the template's own arguments. */
+function listWritesIntoLists(field: ProbedField): readonly Guess[] {
+  const { object, fixedObject, change, type, valuesByKey } = field;
+  return change.path.flatMap((_, height) => {
+    const listPath = change.path.slice(0, change.path.length - height);
+    const element = listPath.at(-1);
+    const items = valueAtPath(object.value, listPath, type);
+    const wantedItems = valueAtPath(fixedObject, listPath, type) ?? [];
+    if (element?.kind !== "field" || !isList(items) || !isList(wantedItems)) return [];
+    const filledKeys = [...valuesByKey].flatMap(([keyText, value]) => (isList(value) && value.length > 0 ? [keyText.split("\n")] : []));
+    return [...listKeysNamedLike(field, element.name), ...filledKeys].flatMap((keys) => {
+      const part = valuesByKey.get(keys.join("\n")) ?? [];
+      const value = isList(part) ? replacePart(items, part, wantedItems) : undefined;
+      return value === undefined ? [] : [[{ keys, value }]];
+    });
+  });
+}
+
+/** What `part`, a run of `items`, must become for the list to be `wantedItems`. Undefined if the items around it differ too. */
+function replacePart(items: ValueList, part: ValueList, wantedItems: ValueList): ValueList | undefined {
+  const hasRunAt = (list: ValueList, start: number, run: ValueList): boolean => equalValues(list.slice(start, start + run.length), run);
+  for (let start = items.length - part.length; start >= 0; start--) {
+    const suffix = items.slice(start + part.length);
+    const end = wantedItems.length - suffix.length;
+    if (end < start || !hasRunAt(wantedItems, end, suffix)) break;
+    if (hasRunAt(items, start, part) && hasRunAt(wantedItems, 0, items.slice(0, start))) return wantedItems.slice(start, end);
+  }
+  return undefined;
 }
 
 /** Tries the values that are named like the field, its parent or its grandparent. */
-function listWritesByName(
-  unit: RenderedUnit,
-  probe: ValuesProbe,
-  object: RenderedObject,
-  field: LiveField,
-): readonly (readonly ValueWrite[])[] {
-  const valuesByKey = new Map([...probe.defaults.values(), ...probe.given].map(({ keys, value }) => [keys.join("\n"), value]));
+function listWritesByName(field: ProbedField): readonly Guess[] {
+  const { object, change, type, valuesByKey } = field;
+  const { path: fieldPath, live } = change;
+  const isNew = valueAtPath(object.value, fieldPath, type) === undefined;
+  return [1, 2, 3].flatMap((height) => {
+    const [element, ...below] = fieldPath.slice(-height);
+    if (live === undefined || element?.kind !== "field" || fieldPath.length <= height || (height === 1 && !isNew)) return [];
+    return listKeysNamedLike(field, element.name).flatMap((keys) =>
+      listWritesInto(keys, valuesByKey.get(keys.join("\n")) ?? null, below, live),
+    );
+  });
+}
+
+/** The likeliest come first. */
+function listKeysNamedLike({ unit, object, probe, valuesByKey }: ProbedField, name: string): readonly (readonly string[])[] {
   const objectName = stringAt(object.value, "metadata", "name") ?? "";
   // A chart with several workloads has a section for each, which is usually named like the object.
   const countForeignSections = (keys: readonly string[]): number =>
     keys.slice(0, -1).filter((key) => !objectName.includes(key.toLowerCase())).length;
-  return [1, 2, 3].flatMap((height) => {
-    const [element, ...below] = field.path.slice(-height);
-    if (element?.kind !== "field" || field.path.length <= height || (height === 1 && field.sent !== undefined)) return [];
-    const { name } = element;
-    const undeclaredKeys = [name, `extra${capitalize(name)}`, `extra${capitalize(name)}s`, `extra${capitalize(name)}Vars`]
-      .map((key) => [key])
-      .filter((keys) => !valuesByKey.has(keys.join("\n")) && probe.isMentioned(keys));
-    const conditionKeys = (unit.rendering.listFieldSwitches?.(name) ?? []).map(({ keys }) => keys.join("\n"));
-    const keyTexts = new Set([...valuesByKey.keys(), ...undeclaredKeys.map(String), ...conditionKeys]);
-    return [...keyTexts]
-      .map((keyText) => keyText.split("\n"))
-      .filter((keys) => keys.at(-1)?.toLowerCase().includes(name.toLowerCase()))
-      .toSorted((a, b) => countForeignSections(a) - countForeignSections(b) || String(a.at(-1)).length - String(b.at(-1)).length)
-      .flatMap((keys) => listWritesInto(keys, valuesByKey.get(keys.join("\n")) ?? null, below, field.live));
-  });
+  const undeclaredKeys = [name, `extra${capitalize(name)}`, `extra${capitalize(name)}s`, `extra${capitalize(name)}Vars`].filter(
+    (key) => !valuesByKey.has(key) && probe.isMentioned([key]),
+  );
+  const conditionKeys = (unit.rendering.listFieldSwitches?.(name) ?? []).map(({ keys }) => keys.join("\n"));
+  return [...new Set([...valuesByKey.keys(), ...undeclaredKeys, ...conditionKeys])]
+    .map((keyText) => keyText.split("\n"))
+    .filter((keys) => keys.at(-1)?.toLowerCase().includes(name.toLowerCase()))
+    .toSorted((a, b) => countForeignSections(a) - countForeignSections(b) || String(a.at(-1)).length - String(b.at(-1)).length);
 }
 
 /** The ways to put a value that lies at the path `below` into a chart value, which is now `current`. */
-function listWritesInto(keys: KeyPath, current: Value, below: LiveField["path"], live: Value): readonly (readonly ValueWrite[])[] {
+function listWritesInto(keys: KeyPath, current: Value, below: FieldPath, live: Value): readonly Guess[] {
   const names = below.flatMap((element) => (element.kind === "field" ? [element.name] : []));
   const items = below.length === 0 && isList(live) ? live : below.length === 1 && names.length === 0 ? [live] : undefined;
   if (items === undefined) {

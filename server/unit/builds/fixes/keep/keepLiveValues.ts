@@ -1,18 +1,27 @@
 /**
- * Writes live values of a rendered unit back to its sources, for `fix --keep-live` and for the quick fix that needs rendering.
- * Invariants: an edit counts only once the unit renders the live value with it; no file that another unit uses is edited.
+ * Sets or removes fields of a rendered unit by editing its sources, for resolutions, `fix --keep-live` and the quick fix that needs rendering.
+ * Invariants: an edit counts only once the unit renders the wanted value with it; no file that another unit uses is edited.
  */
 import { equalValues } from "../../../../../shared/fieldpath/compare.ts";
 import { toJsonPointer } from "../../../../../shared/fieldpath/jsonPointer.ts";
 import { type FieldPath, pathsOverlap } from "../../../../../shared/fieldpath/pathElement.ts";
-import { isCollection, isMap, stringAt, type Value } from "../../../../../shared/fieldpath/value.ts";
+import { isCollection, isMap, someString, stringAt, type Value } from "../../../../../shared/fieldpath/value.ts";
 import { applyEdits } from "../../../../../shared/manifest/applyEdits.ts";
+import { toKeyPath } from "../../../../../shared/manifest/keyPaths.ts";
 import { splitDifference } from "../../../../../shared/ownership/fields/valueDifferences.ts";
 import { getUpToDateLiveObject, type Snapshot } from "../../../../../shared/ownership/snapshot.ts";
-import { formatList, formatShortFieldPath } from "../../../../../shared/ownership/words.ts";
+import { capitalize, formatList, formatShortFieldPath } from "../../../../../shared/ownership/words.ts";
 import { deducedType } from "../../../../../shared/schema/deduced.ts";
-import { valueAtPath } from "../../../../../shared/typed/atPath.ts";
-import { hasLiveValue, type LiveField, withLiveValue } from "../../../../checks/fixes/public.ts";
+import { findExistingPathPrefix, valueAtPath } from "../../../../../shared/typed/atPath.ts";
+import {
+  type FieldChange,
+  hasLiveValue,
+  holdsMaskedValue,
+  type LiveField,
+  listItemKeys,
+  listWrittenChanges,
+  withLiveValue,
+} from "../../../../checks/fixes/public.ts";
 import type { RenderedUnit } from "../../../../repository/catalog/public.ts";
 import { hasFieldSetInFile, type RenderedObject } from "../../../../repository/render/public.ts";
 import type { FileAnalyzer } from "../../../analysis/analysis.ts";
@@ -20,16 +29,21 @@ import type { OpenFile } from "../../../openFiles/openFile.ts";
 import type { UnitBuild } from "../../builds.ts";
 import { computeSourceFileEdits } from "../inPlace.ts";
 import type { TextsByPath } from "../leave/candidate.ts";
-import { findSameObject, hasNewProblem } from "../leave/search.ts";
-import { writeOverlayPatch } from "../overlayPatch.ts";
+import { findSameObject, hasNewProblem, searchLeavingEdit } from "../leave/search.ts";
+import { writeOverlayJsonPatch, writeOverlayPatch } from "../overlayPatch.ts";
 import { listValueChanges, type OverlayOrValuesEdit, type RenderedObjectFix, type ValueChange } from "../renderedFix.ts";
 import { buildOverlayOrValuesEdit } from "../sourceFixes.ts";
 import { guessChartValueEdits } from "./chartValues.ts";
+import { listDeclaringFileEdits } from "./declaringFile.ts";
 
-export interface FieldToKeep {
+export interface FieldToChange {
   readonly snapshot: Snapshot;
   /** The object's position in the build. */
   readonly objectIndex: number;
+  readonly field: FieldChange;
+}
+
+export interface FieldToKeep extends FieldToChange {
   readonly field: LiveField;
 }
 
@@ -54,100 +68,199 @@ export interface KeepScope {
   readonly earlierTexts: TextsByPath;
 }
 
+/** A change, with the object as the unit renders it so far and as it is to render it. */
+interface PendingChange extends FieldToChange {
+  readonly unit: RenderedUnit;
+  readonly object: RenderedObject;
+  readonly fixedObject: Value;
+}
+
+interface Candidate {
+  readonly title: string;
+  readonly texts: TextsByPath;
+  /** Set if nothing traces the field to the edited place, so that the edit may change only checksums besides it. */
+  readonly isGuess: boolean;
+  /** An edited file that renders as before for the other units that use it. */
+  readonly neutralFile?: string | undefined;
+}
+
+interface VerifiedEdit extends Candidate {
+  readonly edited: RenderedUnit;
+  readonly sideEffects: readonly string[];
+}
+
 /** Each field costs at least one rendering. */
 const maxFields = 50;
 
-/** Keeps the fields one after another, each on the texts that the fields before it produced. */
-export async function keepLiveValues(scope: KeepScope, fields: readonly FieldToKeep[]): Promise<KeptValues> {
-  const { build, earlierTexts } = scope;
-  const render = (texts: TextsByPath): Promise<RenderedUnit> =>
-    build.renderEdited({ texts: new Map([...earlierTexts, ...texts]), trace: "fields" });
+/** Changes the fields one after another, each on the texts that the fields before it produced. */
+export async function keepLiveValues(scope: KeepScope, fields: readonly FieldToChange[]): Promise<KeptValues> {
+  const { build } = scope;
   // The build's own rendering may hold only some objects.
-  let unit = await render(new Map());
+  let unit = await render(scope, new Map());
   const textsBefore = unit.rendering.files;
-  const texts = new Map<string, string>();
-  const results: KeepResult[] = [];
+  let texts: TextsByPath = new Map();
 
-  async function listSideEffects(target: FieldToKeep, editedFile: string, edited: RenderedUnit): Promise<readonly string[]> {
-    const changedFields = listOtherChanges(build, unit, edited, target);
-    if (changedFields.length === 0) return [];
-    // What also changes with a mere blank line is random. The line keeps a cache from answering.
-    const renderedAgain = await render(new Map(texts).set(editedFile, `${unit.rendering.files.get(editedFile) ?? ""}\n`));
-    const randomFields = listOtherChanges(build, unit, renderedAgain, target);
-    return changedFields.filter((name) => !randomFields.includes(name));
-  }
-
-  async function keepField(target: FieldToKeep): Promise<KeepResult> {
-    const { snapshot, objectIndex, field } = target;
-    const object = findCounterpart(build, objectIndex, unit);
-    if (object === undefined) return { reason: unit.rendering.refusal?.message ?? "the object is no longer rendered" };
-    const rendersLiveValue = (rendered: RenderedUnit): boolean =>
-      hasLiveValue(findCounterpart(build, objectIndex, rendered)?.value, field, snapshot.kind.type);
-    // One value may set several fields.
-    if (rendersLiveValue(unit)) return { title: "", file: [...texts.keys()].at(-1) ?? build.path, sideEffects: [] };
-    const tracedEdits = listTracedEdits(scope, unit, object, target);
-    const guessedEdits = snapshot.object.hasMaskedValues ? [] : guessChartValueEdits(unit, object, field, snapshot.kind.type);
-    let reason: string | undefined;
-    for (const edit of [...tracedEdits, ...guessedEdits]) {
-      const otherUnitNames = build.listOtherUnitNamesUsing(edit.file);
-      if (otherUnitNames.length > 0) {
-        reason ??= `the file that sets it also serves ${formatList(otherUnitNames)}`;
-        continue;
-      }
-      const edited = await render(new Map(texts).set(edit.file, edit.text));
-      if (hasNewProblem(unit, edited) || !rendersLiveValue(edited)) continue;
-      const sideEffects = await listSideEffects(target, edit.file, edited);
-      const unexpectedEffects = guessedEdits.includes(edit) ? sideEffects.filter((name) => !/checksum|hash/i.test(name)) : [];
-      if (unexpectedEffects.length > 0) {
-        reason ??= `the chart value that sets it also changes ${formatList(unexpectedEffects)}`;
-        continue;
-      }
-      texts.set(edit.file, edit.text);
-      unit = edited;
-      return { title: edit.title, file: edit.file, sideEffects };
+  async function changeField(target: FieldToChange): Promise<KeepResult> {
+    const { snapshot, objectIndex } = target;
+    if (holdsMaskedValue(target.field)) return { reason: "the values of a Secret are never written to files. Copy it yourself" };
+    let editedUnit = unit;
+    let editedTexts = texts;
+    // One value may set several fields, so an earlier edit may have made this change too.
+    let result: KeepResult = { title: "", file: [...texts.keys()].at(-1) ?? build.path, sideEffects: [] };
+    for (const field of listWrittenChanges(snapshot, target.field)) {
+      const object = findCounterpart(build, objectIndex, editedUnit);
+      if (object === undefined) return { reason: editedUnit.rendering.refusal?.message ?? "the object is no longer rendered" };
+      const fixedObject = withLiveValue(object.value, field, snapshot.kind.type, getUpToDateLiveObject(snapshot.live));
+      if (equalValues(fixedObject, object.value)) continue;
+      const edit = await searchEdit(scope, { ...target, field, unit: editedUnit, object, fixedObject }, editedTexts);
+      if ("reason" in edit) return edit;
+      editedUnit = edit.edited;
+      editedTexts = new Map([...editedTexts, ...edit.texts]);
+      result = { title: edit.title, file: [...edit.texts.keys()][0] ?? build.path, sideEffects: edit.sideEffects };
     }
-    return { reason: reason ?? describeMissingEdit(unit, object) };
+    unit = editedUnit;
+    texts = editedTexts;
+    return result;
   }
 
+  const results: KeepResult[] = [];
   for (const [index, target] of fields.entries())
     results.push(
-      index < maxFields ? await keepField(target) : { reason: `only ${maxFields} fields are tried at a time. Run the command again` },
+      index < maxFields ? await changeField(target) : { reason: `only ${maxFields} fields are tried at a time. Run the command again` },
     );
   return { results, texts, textsBefore };
 }
 
-/** The edits that the quick fixes make, in their order: an override comes first unless the user's own, unshared file sets the field. */
-function listTracedEdits(
+function render({ build, earlierTexts }: KeepScope, ...edits: readonly TextsByPath[]): Promise<RenderedUnit> {
+  return build.renderEdited({ texts: new Map([earlierTexts, ...edits].flatMap((texts) => [...texts])), trace: "fields" });
+}
+
+/** Renders one candidate after another. One that puts a new item elsewhere in its list is the last resort. */
+async function searchEdit(
   scope: KeepScope,
-  unit: RenderedUnit,
-  object: RenderedObject,
-  target: FieldToKeep,
-): readonly OverlayOrValuesEdit[] {
-  const { analysis, build, fileAt } = scope;
-  const { snapshot, field } = target;
+  change: PendingChange,
+  texts: TextsByPath,
+): Promise<VerifiedEdit | { readonly reason: string }> {
+  const { build } = scope;
+  const { unit, object, objectIndex, snapshot } = change;
+  let reason: string | undefined;
+  let reorderingEdit: VerifiedEdit | undefined;
+  for await (const candidate of listCandidates(scope, change, texts)) {
+    const files = [...candidate.texts.keys()].filter((file) => file !== candidate.neutralFile);
+    const otherUnitNames = [...new Set(files.flatMap((file) => build.listOtherUnitNamesUsing(file)))];
+    if (otherUnitNames.length > 0) {
+      reason ??= `the file that sets it also serves ${formatList(otherUnitNames)}`;
+      continue;
+    }
+    const edited = await render(scope, texts, candidate.texts);
+    const editedObject = findCounterpart(build, objectIndex, edited)?.value;
+    if (hasNewProblem(unit, edited) || editedObject === undefined || !hasWantedValue(change, editedObject)) continue;
+    const sideEffects = await listSideEffects(scope, change, texts, { ...candidate, edited });
+    const unexpectedEffects = candidate.isGuess ? sideEffects.filter((name) => !/checksum|hash/i.test(name)) : [];
+    if (unexpectedEffects.length > 0) {
+      reason ??= `the ${unit.release === undefined ? "line" : "chart value"} that sets it also changes ${formatList(unexpectedEffects)}`;
+      continue;
+    }
+    const listPath = findReorderedList(change, editedObject);
+    if (listPath === undefined) return { ...candidate, edited, sideEffects };
+    const order = `the order of ${formatShortFieldPath(listPath)}`;
+    // A variable such as $(DB_HOST) is expanded only if its item comes earlier.
+    if (someString(valueAtPath(editedObject, listPath, snapshot.kind.type) ?? null, (text) => text.includes("$(")))
+      reason ??= `the edit would change ${order}, whose items refer to each other. Add it at its place yourself`;
+    else reorderingEdit ??= { ...candidate, edited, sideEffects: [...sideEffects, order] };
+  }
+  return reorderingEdit ?? { reason: reason ?? describeMissingEdit(unit, object, change.field) };
+}
+
+/** An index names another item once the list changes, so such a list is compared as a whole. */
+function hasWantedValue({ snapshot, field, fixedObject }: PendingChange, editedObject: Value): boolean {
+  const { type } = snapshot.kind;
+  const indexDepth = field.path.findIndex(({ kind }) => kind === "index");
+  const path = indexDepth < 0 ? field.path : field.path.slice(0, indexDepth);
+  const live = valueAtPath(fixedObject, path, type);
+  const isEmptied = indexDepth >= 0 && live === undefined && hasLiveValue(editedObject, { path, live: [] }, type);
+  return isEmptied || hasLiveValue(editedObject, { path, live }, type);
+}
+
+/** The list that gains an item, if that item is not at its live position. */
+function findReorderedList({ snapshot, field, object, fixedObject }: PendingChange, editedObject: Value): FieldPath | undefined {
+  const { type } = snapshot.kind;
+  const path = findExistingPathPrefix(object.value, field.path, type);
+  const isNewItem = path.length < field.path.length;
+  return isNewItem && !equalValues(listItemKeys(fixedObject, path, type), listItemKeys(editedObject, path, type)) ? path : undefined;
+}
+
+async function listSideEffects(
+  scope: KeepScope,
+  change: PendingChange,
+  texts: TextsByPath,
+  edit: Pick<VerifiedEdit, "texts" | "edited">,
+): Promise<readonly string[]> {
+  const { unit } = change;
+  const changedFields = listOtherChanges(scope.build, unit, edit.edited, change);
+  if (changedFields.length === 0) return [];
+  // What also changes with a mere blank line is random. The line keeps a cache from answering.
+  const [file = ""] = edit.texts.keys();
+  const renderedAgain = await render(scope, texts, new Map([[file, `${unit.rendering.files.get(file) ?? ""}\n`]]));
+  const randomFields = listOtherChanges(scope.build, unit, renderedAgain, change);
+  return changedFields.filter((name) => !randomFields.includes(name));
+}
+
+/** Lists the edits in order of preference. The later ones cost more to find, or reach further. */
+async function* listCandidates(scope: KeepScope, change: PendingChange, texts: TextsByPath): AsyncGenerator<Candidate> {
+  const { unit, object, snapshot, field, fixedObject } = change;
+  yield* listTracedEdits(scope, change).map((edit) => toCandidate(edit, false));
+  if (unit.release !== undefined && !snapshot.object.hasMaskedValues)
+    yield* guessChartValueEdits({ unit, object, fixedObject, change: field, type: snapshot.kind.type }).map((edit) =>
+      toCandidate(edit, true),
+    );
+  if (field.live === undefined) {
+    const request = { snapshot, path: field.path, ownerNames: "", reasonToKeep: undefined, samePaths: [], isOutdated: () => false };
+    const removal = await searchLeavingEdit(scope.build, request, new Map([...scope.earlierTexts, ...texts]));
+    if (!("reason" in removal) && !removal.keepsField && !removal.isKeptOnInstall && removal.texts.size > 0)
+      yield { title: capitalize(removal.instruction), texts: removal.texts, isGuess: true, neutralFile: removal.neutralFile };
+  }
+  if (unit.release !== undefined) yield* listDeclaringFileEdits(unit, object, snapshot, field).map((edit) => toCandidate(edit, true));
+}
+
+function toCandidate({ title, file, text }: OverlayOrValuesEdit, isGuess: boolean): Candidate {
+  return { title, texts: new Map([[file, text]]), isGuess };
+}
+
+/** The edits that the quick fixes make, in their order: an override comes first unless the user's own, unshared file sets the field. */
+function listTracedEdits({ analysis, build, fileAt }: KeepScope, change: PendingChange): readonly OverlayOrValuesEdit[] {
+  const { unit, object, snapshot, field, fixedObject } = change;
   const { files } = unit.rendering;
+  const isChart = build.release !== undefined;
   const objects = build.rendering.objects.map((known, index) => findCounterpart(build, index, unit) ?? known);
   const editedBuild: UnitBuild = { ...build, ...(unit.release && { release: unit.release }), rendering: { ...unit.rendering, objects } };
-  const fixedObject = withLiveValue(object.value, field, snapshot.kind.type);
   const changes = listValueChanges(object.value, fixedObject, []);
   const fix: RenderedObjectFix = { analysis, build: editedBuild, object, snapshot, fixedObject, changes };
-  const inPlaceEdits = [...files].flatMap(([file, text]) => {
+  const sourceEdits = [...files].flatMap(([file, text]) => {
     // A ConfigMap of variables may serve any unit in the cluster.
-    const mayServeOthers = build.release === undefined && unit.rendering.outside?.has(file) && file !== build.deployer?.file;
+    const mayServeOthers = !isChart && unit.rendering.outside?.has(file) && file !== build.deployer?.file;
     const edits = hasFieldSetInFile(object, file) && !mayServeOthers ? computeSourceFileEdits(fix, fileAt(file, text)) : undefined;
-    return edits === undefined ? [] : [{ title: "Use the live value", file, text: applyEdits(text, edits) }];
+    return edits === undefined
+      ? []
+      : [{ title: field.live === undefined ? "Remove it" : "Use the live value", file, text: applyEdits(text, edits) }];
   });
-  const overrideFix = { ...fix, changes: changes.flatMap(splitAddedMap) };
+  const inPlaceEdits = [...sourceEdits, ...(isChart ? [] : listDeclaringFileEdits(unit, object, snapshot, field))];
+  const overrideFix = { ...fix, changes: field.live === undefined ? listExactRemoval(change) : changes.flatMap(splitAddedMap) };
   const overrides = [buildOverlayOrValuesEdit(overrideFix, files) ?? []].flat();
   // Rendering shows whether something undoes a patch, so one is tried even where that cannot be ruled out beforehand.
-  const lastPatch = build.release === undefined && !snapshot.object.hasMaskedValues ? writeOverlayPatch(overrideFix, files) : undefined;
+  const mayPatch = !isChart && (!snapshot.object.hasMaskedValues || field.live === undefined);
+  const patches = mayPatch ? [writeOverlayPatch(overrideFix, files), writeOverlayJsonPatch(overrideFix, files)] : [];
   const prefersOverride =
     changes.some(({ jsonPointer }) => object.sources.get(jsonPointer)?.chartValue?.isChartDefault) ||
     inPlaceEdits.some(({ file }) => build.isUsedByUndeployedOverlay(file));
-  return [
-    ...(prefersOverride ? [...overrides, ...inPlaceEdits] : [...inPlaceEdits, ...overrides]),
-    ...(lastPatch === undefined ? [] : [{ title: "Add a patch", ...lastPatch }]),
-  ];
+  const lastPatches = patches.flatMap((patch) => (patch === undefined ? [] : [{ title: "Add a patch", ...patch }]));
+  return prefersOverride ? [...overrides, ...lastPatches, ...inPlaceEdits] : [...inPlaceEdits, ...overrides, ...lastPatches];
+}
+
+/** A patch that removed the emptied parent too would remove what the base adds there later. */
+function listExactRemoval({ object, snapshot, field }: PendingChange): readonly ValueChange[] {
+  const keys = toKeyPath(object.value, field.path, snapshot.kind.type) ?? [];
+  return [{ keys, jsonPointer: toJsonPointer(keys), value: undefined, isAdditionOrCollection: false }];
 }
 
 /** A new map is written key by key, as a merge patch. A JSON patch that adds it whole would replace what the base adds there later. */
@@ -172,7 +285,7 @@ export function findCounterpart(build: UnitBuild, objectIndex: number, unit: Ren
 }
 
 /** Names what an edit changes besides the field. Another field of the same object may take its live value too. */
-function listOtherChanges(build: UnitBuild, before: RenderedUnit, after: RenderedUnit, target: FieldToKeep): readonly string[] {
+function listOtherChanges(build: UnitBuild, before: RenderedUnit, after: RenderedUnit, target: FieldToChange): readonly string[] {
   const { snapshot, objectIndex, field } = target;
   const nameObject = (value: Value): string => `${stringAt(value, "kind")} ${stringAt(value, "metadata", "name")}`;
   const ownObject = findCounterpart(build, objectIndex, before);
@@ -194,8 +307,10 @@ function listOtherChanges(build: UnitBuild, before: RenderedUnit, after: Rendere
   return [...new Set([...changedFields, ...(addsObjects ? ["which objects are rendered"] : [])])];
 }
 
-function describeMissingEdit({ release }: RenderedUnit, { chartEntry }: RenderedObject): string {
-  return release === undefined && chartEntry === undefined
-    ? "no edit of the kustomization was found that sets it. Add a patch yourself"
-    : "no chart value in your files was found that sets it. Change the template, a --set flag or a post-renderer yourself";
+function describeMissingEdit({ release }: RenderedUnit, { chartEntry, sources }: RenderedObject, { live }: FieldChange): string {
+  const verb = live === undefined ? "removes" : "sets";
+  if (release === undefined && chartEntry === undefined)
+    return `no edit of the kustomization was found that ${verb} it. Add a patch yourself`;
+  const places = sources.get("")?.isDeclaration ? "a --set flag or a post-renderer" : "the template, a --set flag or a post-renderer";
+  return `no chart value in your files was found that ${verb} it. Change ${places} yourself`;
 }

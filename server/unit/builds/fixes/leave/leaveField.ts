@@ -21,6 +21,7 @@ import {
   maxTitleLength,
   needsIgnoreRule,
   type OwnedField,
+  toWrittenPath,
   withoutManifestFields,
 } from "../../../../checks/fixes/public.ts";
 import { isTightenedAfterInstall, isWebhookFailurePolicy } from "../../../../checks/rules/public.ts";
@@ -58,7 +59,14 @@ export async function leaveFieldToOwner(
   const samePaths = listSameFields(snapshot, field).filter(
     (other) => command === undefined && predictRemoval(snapshot, { path: other, managers }).reasonToKeep === undefined,
   );
-  const request = { snapshot, path, samePaths, reasonToKeep, isOutdated, ownerNames: formatOwnerNames(snapshot, managers) };
+  const request = {
+    snapshot,
+    path: toWrittenPath(snapshot, path),
+    samePaths,
+    reasonToKeep,
+    isOutdated,
+    ownerNames: formatOwnerNames(snapshot, managers),
+  };
   const { kind, namespace, name } = snapshot.object;
   const search = (): Promise<SearchResult> => searchLeavingEdit(unit, request, earlierTexts);
   const key = JSON.stringify([kind, namespace, name, printPath(path), reasonToKeep, request.ownerNames]);
@@ -109,7 +117,7 @@ interface RemovalPrediction {
 
 function predictRemoval(snapshot: Snapshot, field: OwnedField): RemovalPrediction {
   const { applier, object } = snapshot;
-  const withoutField = withoutManifestFields(snapshot, [field.path]);
+  const withoutField = withoutManifestFields(snapshot, [toWrittenPath(snapshot, field.path)]);
   if (isRequiredField(object, field.path) || breaksObjectCreation(snapshot, withoutField))
     return { reasonToKeep: "the object cannot be created without it" };
   if (needsIgnoreRule(snapshot, field)) return { reasonToKeep: "a new cluster would lack its items" };

@@ -1,12 +1,12 @@
 /** Proposes edits that remove a field from a kustomization's output, or from a manifest that a deployer applies as it is written. */
 import path from "node:path";
 import { toJsonPointer } from "../../../../../shared/fieldpath/jsonPointer.ts";
-import { listAt, stringAt } from "../../../../../shared/fieldpath/value.ts";
+import { listAt } from "../../../../../shared/fieldpath/value.ts";
 import { findKeyPathAtOffset, removeValueFromYamlText, toKeyPath } from "../../../../../shared/manifest/keyPaths.ts";
 import { parseYamlDocumentAt, setValueInYamlText } from "../../../../../shared/manifest/setValue.ts";
 import { withoutFields } from "../../../../../shared/ownership/predict.ts";
-import { createRemovalPatch, toPatchTarget } from "../../../../repository/deployers/public.ts";
-import { findOverlayDocument, formatShortOverlayName, writeOverlayPatch } from "../overlayPatch.ts";
+import { createRemovalPatch } from "../../../../repository/deployers/public.ts";
+import { findOverlayDocument, formatShortOverlayName, toOverlayPatchTarget, writeOverlayPatch } from "../overlayPatch.ts";
 import { type CandidateEdit, editFile, type RenderedField, type TextsByPath } from "./candidate.ts";
 
 export function listOverlayEdits(field: RenderedField): readonly CandidateEdit[] {
@@ -66,12 +66,7 @@ function addMergePatch({ unit, object, snapshot, keys, path: fieldPath }: Render
 function addJsonPatch({ unit, object, keys }: RenderedField): TextsByPath | undefined {
   const overlay = findOverlayDocument(unit, unit.rendering.files);
   if (overlay === undefined) return undefined;
-  // Patches run before the overlay's own prefix and suffix are added.
-  const [prefix = "", suffix = ""] = ["namePrefix", "nameSuffix"].map((key) => stringAt(overlay.value, key));
-  const { kind, name } = toPatchTarget(object.value);
-  const isRenamed = name.startsWith(prefix) && name.endsWith(suffix);
-  const target = { kind, name: isRenamed ? name.slice(prefix.length, name.length - suffix.length) : name };
-  const patch = createRemovalPatch({ object: object.value, keys }, target);
+  const patch = createRemovalPatch({ object: object.value, keys }, toOverlayPatchTarget(overlay.value, object.value));
   return editFile(unit, new Map(), overlay.file, (text) =>
     setValueInYamlText(text, overlay.offset, ["patches", listAt(overlay.value, "patches").length], patch),
   );

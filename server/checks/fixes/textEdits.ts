@@ -1,0 +1,36 @@
+/** Finds the edits between two texts. */
+import { diffLines } from "diff";
+import { computeSpanningEdit } from "../../../shared/manifest/applyEdits.ts";
+import { shiftEdits, type TextEdit } from "../../../shared/manifest/model.ts";
+
+/** The search for the shortest diff is quadratic. */
+const maxChangedLines = 2_000;
+
+/** One edit for each changed place. Unlike a spanning edit, they repeat no unchanged line, which may hold a Secret's value. */
+export function computeTextEdits(oldText: string, editedText: string): readonly TextEdit[] {
+  const changes = diffLines(oldText, editedText, { maxEditLength: maxChangedLines });
+  if (changes === undefined) return [computeSpanningEdit(oldText, editedText)];
+  const edits: TextEdit[] = [];
+  let offset = 0;
+  for (const [index, { added, removed, value }] of changes.entries()) {
+    const next = changes[index + 1];
+    if (removed) edits.push(...shiftEdits(narrowReplacement(value, next?.added ? next.value : ""), offset));
+    else if (added && !changes[index - 1]?.removed) edits.push({ range: { start: offset, end: offset }, newText: value });
+    if (!added) offset += value.length;
+  }
+  return edits;
+}
+
+/** Removals from one line, as in a flow map, stay removals. */
+function narrowReplacement(oldText: string, newText: string): readonly TextEdit[] {
+  const edit = computeSpanningEdit(oldText, newText);
+  const removals: TextEdit[] = [];
+  let offset = edit.range.start;
+  for (const character of edit.newText) {
+    const position = oldText.indexOf(character, offset);
+    if (position < 0 || position + character.length > edit.range.end) return [edit];
+    if (position > offset) removals.push({ range: { start: offset, end: position }, newText: "" });
+    offset = position + character.length;
+  }
+  return offset < edit.range.end ? [...removals, { range: { start: offset, end: edit.range.end }, newText: "" }] : removals;
+}

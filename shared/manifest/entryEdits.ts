@@ -1,0 +1,143 @@
+/**
+ * Moves a YAML collection towards another value entry by entry, so that comments and untouched lines stay.
+ * Invariant: text that an anchor shares is never edited.
+ */
+import { equalValues } from "../fieldpath/compare.ts";
+import { field } from "../fieldpath/pathElement.ts";
+import { isCollection, isList, isMap, type Value, type ValueList, type ValueMap, valueAt } from "../fieldpath/value.ts";
+import type { CollectionEntry, CollectionNode, ListNode, MapNode, YamlNode } from "../yaml/node.ts";
+import { buildEntryRemovalEdits } from "./dropFields.ts";
+import { endOfLine, startOfLine } from "./lineIndex.ts";
+import type { TextEdit } from "./model.ts";
+import { isJsonText } from "./printYaml.ts";
+import {
+  buildAppendEntryEdit,
+  buildListRewriteEdit,
+  printFlowOrJson,
+  printIndentedBlock,
+  printInQuoteStyle,
+  type YamlSource,
+} from "./writeValues.ts";
+
+export interface EditedSource extends YamlSource {
+  /** Whether a new value may take several lines. A block scalar takes in the comments and blank lines below it. */
+  readonly allowsBlocks: boolean;
+}
+
+export function hasEntries(node: YamlNode): node is CollectionNode {
+  return "entries" in node && node.entries.length > 0;
+}
+
+/**
+ * One round of edits. The caller parses the text again and repeats this until it has the value, so that no edits overlap: a collection
+ * first changes its children, then gains entries, and then loses entries. Undefined if the node must be replaced as a whole.
+ */
+export function listNextEdits(source: EditedSource, node: YamlNode, wanted: Value): readonly TextEdit[] | undefined {
+  if (!hasEntries(node)) return undefined;
+  if (node.uses.length > 0) return [];
+  if (node.kind === "map") return isMap(wanted) && wanted.size > 0 ? listMapEdits(source, node, wanted) : undefined;
+  return isList(wanted) && wanted.length > 0 ? listItemEdits(source, node, wanted) : undefined;
+}
+
+function listMapEdits(source: EditedSource, map: MapNode, wanted: ValueMap): readonly TextEdit[] {
+  const entriesByName = new Map(map.entries.map((entry) => [entry.name, entry]));
+  const differences = [...wanted].filter(([name, value]) => {
+    const current = map.value?.get(name);
+    return current === undefined || !equalValues(current, value);
+  });
+  const changes = differences.flatMap(([name, value]) => {
+    const entry = entriesByName.get(name);
+    return entry === undefined ? [] : editEntry(source, map, entry, value);
+  });
+  if (differences.some(([name]) => entriesByName.has(name))) return changes;
+  if (differences.length > 0)
+    return differences.flatMap(([name, value]) => buildAppendEntryEdit(source, map, [field(name)], asPrintable(source, value)) ?? []);
+  const removedEntries = map.entries.filter(({ name }) => name !== undefined && !wanted.has(name));
+  return buildEntryRemovalEdits(source.text, map, new Set(removedEntries));
+}
+
+function listItemEdits(source: EditedSource, list: ListNode, wanted: ValueList): readonly TextEdit[] | undefined {
+  const items = list.value ?? [];
+  const changes = pairChangedItems(items, wanted).flatMap(([index, value]) => {
+    const entry = list.entries[index];
+    return entry === undefined ? [] : editEntry(source, list, entry, value);
+  });
+  if (changes.length > 0) return changes;
+  if (equalValues(items, wanted.slice(0, items.length))) {
+    const path = [{ kind: "index", index: items.length } as const];
+    return wanted.slice(items.length).flatMap((item) => buildAppendEntryEdit(source, list, path, asPrintable(source, item)) ?? []);
+  }
+  const removedIndexes = findExtraItems(items, wanted);
+  if (removedIndexes !== undefined)
+    return buildEntryRemovalEdits(source.text, list, new Set(list.entries.filter((_, index) => removedIndexes.includes(index))));
+  const edit = buildListRewriteEdit(source, list, wanted);
+  return edit && [edit];
+}
+
+/** The indexes of the items that `shorter` lacks; undefined if it differs in any other way. */
+export function findExtraItems(longer: ValueList, shorter: ValueList): readonly number[] | undefined {
+  const extraIndexes: number[] = [];
+  for (const [index, item] of longer.entries()) {
+    const expectedItem = shorter[index - extraIndexes.length];
+    if (expectedItem === undefined || !equalValues(item, expectedItem)) extraIndexes.push(index);
+  }
+  return longer.length - extraIndexes.length === shorter.length ? extraIndexes : undefined;
+}
+
+/** Items are paired in quadratic time. */
+const maxPairedItems = 500;
+
+/** Finds the items that become another value, as opposed to those that go. Each pair has the item's index and its new value. */
+export function pairChangedItems(items: ValueList, wanted: ValueList): readonly (readonly [number, Value])[] {
+  if (Math.max(items.length, wanted.length) > maxPairedItems) return [];
+  const oldItems = new Map(items.entries());
+  const newItems = [...wanted.entries()].filter(([, value]) => {
+    const [index = -1] = [...oldItems].find(([, item]) => equalValues(item, value)) ?? [];
+    return !oldItems.delete(index);
+  });
+  return newItems.flatMap(([newIndex, value]) => {
+    const isInSamePlace = (index: number): boolean => index === newIndex && items.length === wanted.length;
+    const [best] = [...oldItems]
+      .map(([index, item]) => ({ index, score: rateLikeness(item, value, isInSamePlace(index)) }))
+      .toSorted((a, b) => b.score - a.score);
+    if (best === undefined || best.score === 0) return [];
+    oldItems.delete(best.index);
+    return [[best.index, value] as const];
+  });
+}
+
+/** Zero for two different items, so that the comments of one do not pass to the other. */
+function rateLikeness(item: Value, other: Value, isInSamePlace: boolean): number {
+  if (!isMap(item) || !isMap(other)) return Number(isInSamePlace);
+  if (!equalValues(valueAt(item, "name") ?? null, valueAt(other, "name") ?? null)) return 0;
+  const equalEntries = [...item].filter(([key, value]) => other.has(key) && equalValues(value, other.get(key) ?? null));
+  return 2 * equalEntries.length + Number(isInSamePlace);
+}
+
+function editEntry(source: EditedSource, parent: CollectionNode, entry: CollectionEntry, value: Value): readonly TextEdit[] {
+  if (entry.value.uses.length > 0) return [];
+  return listNextEdits(source, entry.value, value) ?? replaceValue(source, parent, entry, value);
+}
+
+/** Replaces an entry's value as a whole. A trailing comment stays on the key's line. */
+function replaceValue(source: EditedSource, parent: CollectionNode, entry: CollectionEntry, value: Value): readonly TextEdit[] {
+  const { text } = source;
+  const { start, key, name = "", value: oldNode } = entry;
+  const isBlock = source.allowsBlocks && !parent.flow && (isCollection(value) || String(value).includes("\n"));
+  const keepsQuotes =
+    oldNode.kind === "scalar" && ["single", "double"].includes(oldNode.style) && !isCollection(value) && !isJsonText(text);
+  const inlineText = keepsQuotes ? printInQuoteStyle(oldNode.style, value) : printFlowOrJson(text, undefined, value);
+  const end = start + text.slice(start, Math.max(oldNode.end, (key?.end ?? start) + 1)).trimEnd().length;
+  if (key === undefined && parent.flow) return [{ range: oldNode, newText: inlineText }];
+  if (!isBlock) return [{ range: { start: key?.end ?? start + 1, end }, newText: `${key === undefined ? "" : ":"} ${inlineText}` }];
+  const block = key === undefined ? [value] : new Map([[name, value]]);
+  const lines = printIndentedBlock(source, block, start - startOfLine(text, start)).trimStart();
+  const firstLineEnd = endOfLine(lines, 0);
+  const lineEnd = endOfLine(text, end);
+  return [{ range: { start, end: lineEnd }, newText: lines.slice(0, firstLineEnd) + text.slice(end, lineEnd) + lines.slice(firstLineEnd) }];
+}
+
+/** Without blocks, a new entry is added empty, and the next round writes its value on one line. */
+function asPrintable({ allowsBlocks }: EditedSource, value: Value): Value {
+  return allowsBlocks || !(isCollection(value) || String(value).includes("\n")) ? value : null;
+}
