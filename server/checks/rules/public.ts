@@ -30,7 +30,7 @@ export { brokenReference, consequenceByUser, describeTarget, predecessorCollisio
 export { releaseOwnership } from "./deployment/releaseOwnership.ts";
 export { listRefusedRedefinitions, sameObjectTwice } from "./deployment/sameObjectTwice.ts";
 export { describeDoublyAppliedObject, sharedObject } from "./deployment/sharedObject.ts";
-export { findDryRunOption, staysOutOfSync } from "./deployment/staysOutOfSync.ts";
+export { findDryRunOption, isSettledByDryRun, staysOutOfSync } from "./deployment/staysOutOfSync.ts";
 export { findUndeployedReason, undeployedFile } from "./deployment/undeployedFile.ts";
 export { unmatchedIgnoreRule } from "./deployment/unmatchedIgnoreRule.ts";
 export { unusedFile } from "./deployment/unusedFile.ts";

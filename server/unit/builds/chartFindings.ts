@@ -1,13 +1,14 @@
 /** Rewords or drops the findings at the line that names a remote or packed chart, since the user has no file with their field. */
 
 import { isCollection, stringAt } from "../../../shared/fieldpath/value.ts";
+import { findUnsettledField } from "../../../shared/ownership/comparison/settling.ts";
 import type { Advice, Finding, FindingStatement } from "../../../shared/ownership/finding.ts";
 import { type FieldConflict, findContestedField, predict } from "../../../shared/ownership/predict.ts";
 import type { Snapshot } from "../../../shared/ownership/snapshot.ts";
 import { compareCollections, explainEquivalentValues } from "../../../shared/ownership/text/changeText.ts";
 import { shortenDifferingValues } from "../../../shared/ownership/text/differingText.ts";
 import { findUnknownInputAffecting } from "../../../shared/ownership/unknownInputs.ts";
-import { formatOwnerNames, formatShortFieldPath } from "../../../shared/ownership/words.ts";
+import { capitalize, formatOwnerNames, formatShortFieldPath } from "../../../shared/ownership/words.ts";
 import type { AdviceContext } from "../../checks/resolutions/public.ts";
 import { onlyAddsTo } from "../../checks/resolutions/public.ts";
 import {
@@ -16,12 +17,14 @@ import {
   applyConflict,
   describeConflict,
   editedByHand,
+  isSettledByDryRun,
   nullValue,
   removesField,
+  staysOutOfSync,
   takesOver,
   unknownField,
 } from "../../checks/rules/public.ts";
-import { getToolProfile } from "../../repository/deployers/public.ts";
+import { findDeployer, getToolProfile } from "../../repository/deployers/public.ts";
 import type { FieldSource, RenderedObject } from "../../repository/render/public.ts";
 import type { UnitBuild } from "./builds.ts";
 
@@ -68,6 +71,8 @@ function keepsChartVersion({ object, live }: Snapshot): boolean {
 export function rewordChartFinding(traced: TracedFinding): Partial<FindingStatement> {
   const { snapshot, finding } = traced;
   if (!isSetByRemoteOrPackedChart(traced)) return {};
+  const settlingAdvice = finding.code === staysOutOfSync.code ? adviseOnSettling(traced) : undefined;
+  if (settlingAdvice !== undefined) return { advice: settlingAdvice };
   const conflict = findContestedField(snapshot, finding.path)?.conflict;
   const detail = conflict && describeChartConflict(snapshot, finding, conflict);
   const advice = finding.isFromResolutions ? undefined : (adviseOnNulledField(traced) ?? adviseOnHardCodedField(traced));
@@ -93,6 +98,24 @@ export function describeChartEdits(traced: TracedFinding): AdviceContext {
       ["merge", reason],
     ]),
   };
+}
+
+/** Replaces advice to write a value in the manifest with an edit of the deployer's object. */
+function adviseOnSettling({ build, object, snapshot, finding }: TracedFinding): string | undefined {
+  const cause = findUnsettledField(snapshot, finding.path)?.cause;
+  const controller = build.deployer;
+  const deployer = findDeployer({ controller });
+  if (cause === undefined || cause === "rewritten") return undefined;
+  if (cause === "kept") return "Correct it in the cluster";
+  const target = build.unit.deployer?.generatedBy === undefined ? `the ${deployer?.kind}` : `the template of this ${deployer?.kind}`;
+  const annotation = controller && deployer?.listSettlingEdits?.(controller.value, object.value, []).dryRun;
+  if (annotation !== undefined && isSettledByDryRun(snapshot, finding.path))
+    return `Annotate ${target} with "${annotation.keys.at(-1)}: ${annotation.value}", or ignore the field there`;
+  const admissionAdvice = cause === "mutated" ? snapshot.policy?.comparison?.admissionAdvice : undefined;
+  if (admissionAdvice !== undefined) return `${capitalize(admissionAdvice)}, or ignore the field there`;
+  const patchMethod = describeHowToPatchChart(build, object);
+  const ignoreAdvice = deployer === undefined ? "Ignore the field" : `Ignore the field in ${target}`;
+  return `The chart sets this. ${patchMethod === undefined ? ignoreAdvice : `Correct it ${patchMethod}`}`;
 }
 
 /** Advises on a chart's null that deletes what others set. */

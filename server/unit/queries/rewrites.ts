@@ -1,10 +1,14 @@
 /** "Fix all", "Remove Fields I Don't Own" and `fix --keep-live` for every file of a unit. */
 
 import { applyEdits, computeSpanningEdit } from "../../../shared/manifest/applyEdits.ts";
+import { findUnsettledField } from "../../../shared/ownership/comparison/settling.ts";
+import { computeTextEdits } from "../../checks/fixes/public.ts";
+import { isSettledByDryRun, staysOutOfSync } from "../../checks/rules/public.ts";
 import { hasFieldSetInFile } from "../../repository/render/public.ts";
 import { listFixesInRange, listSafeFixes, mergeFixes } from "../analysis/fileFixes.ts";
 import type { UnitBuild } from "../builds/builds.ts";
 import { toRenderedObjectFix } from "../builds/fixes/renderedFix.ts";
+import { listControllerFixes } from "../builds/fixes/settle.ts";
 import { buildOverlayOrValuesEdit, isClusterSpecificFix, listSafeFixesForSourceFile } from "../builds/fixes/sourceFixes.ts";
 import { pairFindingsWithSources } from "../builds/sourceLocations.ts";
 import type { OpenFile } from "../openFiles/openFile.ts";
@@ -32,7 +36,10 @@ export async function planFileRewrites(
     const { edits = [], findings = [] } = mergeFixes(fixes) ?? {};
     return { file: getPlanFileName(file), text: file.text, edits, fields: [], resolved: findings };
   });
-  const allRewrites = build === undefined ? rewrites : addOverlayOrValuesRewrites(context, build, files, rewrites);
+  const allRewrites =
+    build === undefined
+      ? rewrites
+      : await addSettlingRewrites(context, build, files, addOverlayOrValuesRewrites(context, build, files, rewrites));
   return allRewrites.filter(({ edits }) => edits.length > 0);
 }
 
@@ -59,10 +66,7 @@ function addOverlayOrValuesRewrites(
   inPlaceRewrites: readonly FileRewrite[],
 ): readonly FileRewrite[] {
   const rewritesByFile = new Map(inPlaceRewrites.map((rewrite) => [rewrite.file, rewrite]));
-  const editedTextsByFile = new Map([
-    ...build.rendering.files,
-    ...inPlaceRewrites.map(({ file, text, edits }) => [file, applyEdits(text, edits)] as const),
-  ]);
+  const editedTextsByFile = new Map([...build.rendering.files, ...listEditedTexts(inPlaceRewrites)]);
   const pathsFixedInPlace = new Set(inPlaceRewrites.flatMap(({ resolved }) => resolved.map(({ path }) => path)));
   for (const { renderedFinding } of files.flatMap((file) => pairFindingsWithSources(analysis, build, file))) {
     if (pathsFixedInPlace.has(renderedFinding.path)) continue;
@@ -79,4 +83,44 @@ function addOverlayOrValuesRewrites(
     rewritesByFile.set(file, { file, text, edits: [computeSpanningEdit(text, override.text)], fields: [], resolved: resolvedFindings });
   }
   return [...rewritesByFile.values()];
+}
+
+/**
+ * Turns on the deployer's server-side comparison if a packed or fetched chart stays out of sync. A generator's template is left alone, since
+ * its other units were not simulated.
+ */
+async function addSettlingRewrites(
+  { analysis }: QueryContext,
+  build: UnitBuild,
+  files: readonly OpenFile[],
+  rewrites: readonly FileRewrite[],
+): Promise<readonly FileRewrite[]> {
+  if (build.unit.deployer?.generatedBy !== undefined) return rewrites;
+  const fixedPaths = new Set(rewrites.flatMap(({ resolved }) => resolved.map(({ path }) => path)));
+  const unsettled = files
+    .flatMap((file) => pairFindingsWithSources(analysis, build, file))
+    .flatMap(({ renderedFinding: finding }) => {
+      const object = build.rendering.objects[finding.document];
+      const document = build.file.parts[finding.document];
+      const isFromChart = (build.release !== undefined || object?.chartEntry !== undefined) && object?.sources.get("")?.isDeclaration;
+      if (finding.code !== staysOutOfSync.code || fixedPaths.has(finding.path) || !isFromChart || document === undefined) return [];
+      const snapshot = analysis.getSnapshots(build.file, document)[finding.item];
+      const field = snapshot && isSettledByDryRun(snapshot, finding.path) ? findUnsettledField(snapshot, finding.path) : undefined;
+      return snapshot === undefined || field === undefined ? [] : [{ finding, snapshot, field }];
+    });
+  const [first] = unsettled;
+  if (first === undefined) return rewrites;
+  const fixes = await listControllerFixes(build, first.snapshot, first.field, listEditedTexts(rewrites));
+  const rewritesByFile = new Map(rewrites.map((rewrite) => [rewrite.file, rewrite]));
+  const fix = fixes.find(({ id }) => id === "server-side-diff");
+  for (const [file, editedText] of fix?.texts ?? []) {
+    const { text = fix?.textsBefore.get(file) ?? "", resolved = [] } = rewritesByFile.get(file) ?? {};
+    const edits = computeTextEdits(text, editedText);
+    rewritesByFile.set(file, { file, text, edits, fields: [], resolved: [...resolved, ...unsettled.map(({ finding }) => finding)] });
+  }
+  return [...rewritesByFile.values()];
+}
+
+function listEditedTexts(rewrites: readonly FileRewrite[]): ReadonlyMap<string, string> {
+  return new Map(rewrites.map(({ file, text, edits }) => [file, applyEdits(text, edits)]));
 }

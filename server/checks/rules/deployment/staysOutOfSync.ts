@@ -3,6 +3,7 @@ import { isMap, isTruthy } from "../../../../shared/fieldpath/value.ts";
 import { compareAsDeployer } from "../../../../shared/ownership/comparison/compareAsDeployer.ts";
 import {
   emptiesParent,
+  findUnsettledField,
   isDiscardedField,
   listUnsettledFields,
   type UnsettledField,
@@ -30,8 +31,9 @@ import type { Rule } from "../rule.ts";
  * If the field has another warning, such as `takes-over` for a field that a controller keeps rewriting, that warning says so instead.
  * A value that only may differ again, such as a random one, is information. Nothing is reported for a difference that already exists while the live Application calls the object Synced.
  *
- * What to do: write the default, or remove the value. If you cannot edit the manifest, turn on server-side diff or ignore the field in the
- * Application.
+ * What to do: write the default, or remove the value. If you cannot edit the manifest, turn on server-side diff with the annotation
+ * `argocd.argoproj.io/compare-options: ServerSideDiff=true` on the Application, or ignore the field there. For a packed or fetched chart, `fix`
+ * writes that annotation, unless an ApplicationSet generates the Application.
  */
 export const staysOutOfSync: Rule = {
   code: "stays-out-of-sync",
@@ -114,6 +116,15 @@ export function findDryRunOption({ applier, policy }: Snapshot): string | undefi
   return applier.decided && applier.with === "server-side" && policy?.comparison?.method !== "dry-run"
     ? policy?.comparison?.dryRunOption
     : undefined;
+}
+
+/** Whether the difference at a field ends once the deployer asks the server. */
+export function isSettledByDryRun(snapshot: Snapshot, path: FieldPath): boolean {
+  const { policy } = snapshot;
+  if (policy?.comparison === undefined || findDryRunOption(snapshot) === undefined) return false;
+  if (findUnsettledField(snapshot, path)?.cause === "mutated") return false;
+  const comparison = { ...policy.comparison, method: "dry-run" } as const;
+  return findUnsettledField({ ...snapshot, policy: { ...policy, comparison } }, path) === undefined;
 }
 
 function adviseOnAdmission({ policy }: Snapshot): string {
