@@ -1,5 +1,5 @@
 /** Starts the controllers, and waits for them. */
-import { type ChildProcess, execFileSync, spawn } from "node:child_process";
+import { type ChildProcess, execFileSync, spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
 import { openSync, readFileSync } from "node:fs";
 import { availableParallelism } from "node:os";
@@ -59,6 +59,25 @@ export function runInstallScript(script: string, ...args: readonly string[]): st
     encoding: "utf8",
     stdio: ["ignore", "pipe", "inherit"],
   }).trim();
+}
+
+export function findKubernetes(): string {
+  return runInstallScript("cluster/condaPrograms.sh", "kubernetes-server=1.34.3", "kubernetes-client=1.34.3", "etcd");
+}
+
+/** Carries the programs into the network namespace, where nothing can be installed. */
+export const programsVariable = "TEST_CONTROLLERS_PROGRAMS";
+
+/** Runs this script again in a network namespace that has only loopback, and returns its exit code. */
+export function rerunOnLoopback(programs: object): number {
+  const flags = process.getuid?.() === 0 ? ["--net"] : ["--net", "--map-root-user"];
+  const script = [process.execPath, ...process.execArgv, ...process.argv.slice(1)];
+  const command = ["sh", "-c", 'ip link set lo up && exec "$@"', "sh", ...script];
+  // Collecting garbage less often makes the API server and the tools faster.
+  const env = { GOGC: "400", ...process.env, [programsVariable]: JSON.stringify(programs) };
+  const { status, error } = spawnSync("unshare", [...flags, ...command], { stdio: "inherit", env });
+  if (error !== undefined) console.error(`This suite needs Linux with unshare and ip: ${error.message}`);
+  return status ?? 1;
 }
 
 /** Builds a controller from the Go module in a folder below test/, and returns its path. Its CRDs are at that path plus `.crds.yaml`. */

@@ -20,13 +20,16 @@ export function describeCase({ outcome, comparison }: Played): string {
   return [`${nameCase(outcome)}: ${outcome.recipe.steps.join(",")}`, ...listDeviations(comparison).map((line) => `  ${line}`)].join("\n");
 }
 
+export function printShare(part: number, whole: number): string {
+  return `${part} of ${whole} (${((100 * part) / Math.max(whole, 1)).toFixed(1)} %)`;
+}
+
 export function describeFigures(tool: string, played: readonly Played[]): string {
   const comparisons = played.map(({ comparison }) => comparison);
   const countVerdicts = (wanted: Comparison["verdict"]): number => comparisons.filter(({ verdict }) => verdict === wanted).length;
   const countDifferences = (wanted: string): number =>
     comparisons.flatMap(({ differences }) => differences).filter(({ kind }) => kind === wanted).length;
   const sum = (key: keyof Comparison["counts"]): number => comparisons.reduce((total, { counts }) => total + counts[key], 0);
-  const printShare = (part: number, whole: number): string => `${part} of ${whole} (${((100 * part) / Math.max(whole, 1)).toFixed(1)} %)`;
   const judged = comparisons.flatMap(({ applications }) => applications.judged);
   const sumApplications = (count: (applications: Comparison["applications"]) => number): number =>
     comparisons.reduce((total, { applications }) => total + count(applications), 0);

@@ -1,6 +1,5 @@
 /** `npm run test:controllers`: compares our plans of generated commits with what the real tools do. CONTRIBUTING.md has the options. */
 
-import { spawnSync } from "node:child_process";
 import { existsSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -14,7 +13,7 @@ import type { Outcome, Programs, Recipe, RunningTool, Tool } from "./model.ts";
 import { pinnedRaces, pinnedSteps } from "./pinned.ts";
 import { type Played, withCluster } from "./play.ts";
 import { withCheckout } from "./predict.ts";
-import { mapConcurrently, runInstallScript } from "./processes.ts";
+import { findKubernetes, mapConcurrently, programsVariable, rerunOnLoopback } from "./processes.ts";
 import { withRecordedCluster } from "./replay/recordedCluster.ts";
 import {
   readKnownDifferences,
@@ -53,17 +52,11 @@ const modeTools = options["hand-overs"] ? [kustomizeController, argoCd] : option
 const chosenTools = modeTools ?? options.tool?.map(findTool) ?? tools;
 /** A cluster gets slower with each CRD, so a long run takes a new one after this many commits. */
 const batchSize = 60;
-/** Carries the programs into the network namespace, where nothing can be installed. */
-const programsVariable = "TEST_CONTROLLERS_PROGRAMS";
 
 function readCount(name: "seed" | "commits" | "shrink"): number {
   const text = options[name] ?? "1";
   if (!/^\d{1,9}$/.test(text)) throw new Error(`--${name} needs a whole number of at most 9 digits`);
   return Number(text);
-}
-
-function findKubernetes(): string {
-  return runInstallScript("cluster/condaPrograms.sh", "kubernetes-server=1.34.3", "kubernetes-client=1.34.3", "etcd");
 }
 
 function toRenderers({ tool }: Outcome, programs: Programs): Renderers {
@@ -81,13 +74,7 @@ function runInNetworkNamespace(): number {
       if (options.tool !== undefined) return 1;
     } else programsByTool[tool.name] = { kubernetes, ...programs };
   }
-  const flags = process.getuid?.() === 0 ? ["--net"] : ["--net", "--map-root-user"];
-  const command = ["sh", "-c", 'ip link set lo up && exec "$@"', "sh", process.execPath, ...process.argv.slice(1)];
-  // Collecting garbage less often makes the API server and the tools faster.
-  const env = { GOGC: "400", ...process.env, [programsVariable]: JSON.stringify(programsByTool) };
-  const { status, error } = spawnSync("unshare", [...flags, ...command], { stdio: "inherit", env });
-  if (error !== undefined) console.error(`This suite needs Linux with unshare and ip: ${error.message}`);
-  return status ?? 1;
+  return rerunOnLoopback(programsByTool);
 }
 
 function listRecipes(tool: Tool): readonly Recipe[] {

@@ -66,7 +66,7 @@ interface Flux {
 /** The commit that each scenario's GitRepository points to, by scenario id. */
 type Heads = ReadonlyMap<string, { readonly revision: string; readonly files: Files }>;
 
-const controllerFlags = [
+export const controllerFlags: readonly string[] = [
   "--metrics-addr=0",
   "--health-addr=0",
   "--concurrent=8",

@@ -1,0 +1,54 @@
+/** Carries out one set of choices with the real tools: the steps, the apply, the other writers, the next apply, and a later edit. */
+import { hasWrittenTo, judgeDifferences, judgeEdits, judgeNextApply, type Trial } from "../judge/outcome.ts";
+import type { Failure, Step } from "../model.ts";
+import { playLaterEdits } from "./laterEdit.ts";
+import { readLiveObjects } from "./objects.ts";
+import type { Site } from "./site.ts";
+import { carryOutSteps, listOptions } from "./steps.ts";
+import { writeAgain } from "./writers.ts";
+
+/** What happened without being a failure, and would hide one if it were common. */
+export type Remark = "refused-combination" | "hedged-for-idle-writer" | "contest-did-not-happen" | "later-edit-judged";
+
+export interface TrialResult {
+  readonly failures: readonly Failure[];
+  readonly remarks: readonly Remark[];
+}
+
+export async function playTrial(site: Site, trial: Trial, steps: readonly Step[], succeeds: boolean): Promise<TrialResult> {
+  const { deployer } = site;
+  const { choices } = trial;
+  const fail = (kind: Failure["kind"], text: string): TrialResult => ({ failures: [{ kind, text }], remarks: [] });
+  const before = await readLiveObjects(site);
+  const stepError = await carryOutSteps(site, steps);
+  if (stepError !== undefined) return fail("step-fails", stepError);
+  const error = await deployer.deploy(site, listOptions(steps, "first"));
+  if (error !== undefined && choices.length === 0) return fail("no-resolution", error);
+  if (error !== undefined && (succeeds || choices.every(({ resolution }) => resolution.recommended))) return fail("apply-fails", error);
+  if (error !== undefined) return { failures: [], remarks: ["refused-combination"] };
+  if (!succeeds) return fail("apply-succeeds-unexpectedly", "the report says that the apply fails");
+
+  const laterOptions = listOptions(steps, "later");
+  let after = await readLiveObjects(site);
+  if (choices.length === 0) return { failures: judgeEdits(trial, before, after), remarks: [] };
+  let differences = judgeDifferences(trial, before, after);
+  // An announced change may take a second apply. What the first one did unannounced counts even if the second undoes it.
+  if (differences.some(({ kind }) => kind.startsWith("announced")) && (await deployer.deploy(site, laterOptions)) === undefined) {
+    after = await readLiveObjects(site);
+    const all = [...differences.filter(({ kind }) => kind.startsWith("unannounced")), ...judgeDifferences(trial, before, after)];
+    differences = [...new Map(all.map((failure) => [failure.text, failure])).values()];
+  }
+
+  const activeWriters = await writeAgain(site);
+  const rewritten = activeWriters.length > 0 ? await readLiveObjects(site) : after;
+  const nextError = await deployer.deploy(site, laterOptions);
+  const next = { activeWriters, before: rewritten, error: nextError, after: await readLiveObjects(site) };
+  const later = await playLaterEdits(site, trial, next, laterOptions);
+  const hedges = choices
+    .filter(({ field, resolution }) => resolution.nextApply !== "holds" && !hasWrittenTo(field, activeWriters, site.id))
+    .map(({ resolution }): Remark => (resolution.nextApply === "contested" ? "contest-did-not-happen" : "hedged-for-idle-writer"));
+  return {
+    failures: [...differences, ...judgeEdits(trial, before, after), ...judgeNextApply(trial, next), ...later.failures],
+    remarks: [...hedges, ...Array<Remark>(later.judgedCount).fill("later-edit-judged")],
+  };
+}

@@ -1,0 +1,63 @@
+/** Prints the failures and the figures of a run. */
+import { printShare } from "../controllers/report.ts";
+import { describeHistory } from "./generate/history.ts";
+import type { JudgedField, PlayedHistory } from "./play/history.ts";
+import type { Remark } from "./play/trial.ts";
+
+/** The fields whose history decides the answer, and for which nothing is recommended. */
+export function listUnadvisedFields({ fields }: PlayedHistory): readonly JudgedField[] {
+  return fields.filter(({ intents = [], recommended }) => intents.length > 0 && recommended === undefined);
+}
+
+export function describeCase(played: PlayedHistory, maxLength = 400): string {
+  const { history, failures } = played;
+  const unadvised = listUnadvisedFields(played).map(({ path, situation }) => `  no recommendation for ${path}, although ${situation}`);
+  const lines = failures.map(({ kind, text, resolutions }) => {
+    const cause = resolutions.length > 0 ? `\n      after ${resolutions.join(" + ")}` : "";
+    return `  ${kind}: ${text.replace(/\s+/g, " ").slice(0, maxLength)}${cause}`;
+  });
+  return [describeHistory(history), ...lines, ...unadvised].join("\n");
+}
+
+function describeGroups<T>(items: readonly T[], toKey: (item: T) => string, describe: (group: readonly T[]) => string): readonly string[] {
+  return [...new Set(items.map(toKey))].sort().map((key) => `  ${key}: ${describe(items.filter((item) => toKey(item) === key))}`);
+}
+
+function describeHolding(played: readonly PlayedHistory[]): string {
+  const offered = played.reduce((total, { resolutionCount }) => total + resolutionCount, 0);
+  const broken = played.reduce((total, { failures }) => total + new Set(failures.flatMap(({ resolutions }) => resolutions)).size, 0);
+  return printShare(offered - broken, offered);
+}
+
+function describeRecommended(fields: readonly JudgedField[]): string {
+  return printShare(fields.filter(({ intents, recommended }) => recommended && intents?.includes(recommended)).length, fields.length);
+}
+
+export function describeFigures(played: readonly PlayedHistory[]): string {
+  const failures = played.flatMap(({ history, failures: own }) => own.map(({ kind }) => ({ kind, history })));
+  const fields = played.flatMap((one) => one.fields);
+  const decided = fields.filter(({ intents = [] }) => intents.length > 0);
+  const countRemarks = (wanted: Remark): number => played.flatMap(({ remarks }) => remarks).filter((remark) => remark === wanted).length;
+  const countHistories = (group: Readonly<typeof failures>): number => new Set(group.map(({ history }) => history)).size;
+  return [
+    `Histories: ${played.length}, of which ${played.filter((one) => one.fields.length > 0).length} have ${fields.length} contested fields`,
+    `Unannounced differences: ${failures.filter(({ kind }) => kind.startsWith("unannounced")).length}`,
+    `Resolutions that hold: ${describeHolding(played)}`,
+    ...describeGroups(played, ({ history }) => history.tool, describeHolding),
+    `Fields whose history decides the answer, and that get it recommended: ${describeRecommended(decided)}`,
+    ...describeGroups(
+      decided,
+      ({ situation, hasUnknownManager }) => `${situation}, under ${hasUnknownManager ? "an unknown" : "a well-known"} name`,
+      describeRecommended,
+    ),
+    `Later edits that were judged: ${countRemarks("later-edit-judged")}`,
+    `Combinations that were said to fail, and did: ${countRemarks("refused-combination")}`,
+    `Although the writer never wrote again: ${countRemarks("hedged-for-idle-writer")} times "contestedIfRewritten", ${countRemarks("contest-did-not-happen")} times "contested"`,
+    `Failures: ${failures.length}`,
+    ...describeGroups(
+      failures,
+      ({ kind }) => kind,
+      (group) => `${group.length} in ${countHistories(group)} histories`,
+    ),
+  ].join("\n");
+}

@@ -1,0 +1,113 @@
+/** `npm run test:resolutions`: carries out each resolution of generated histories with the real tools. CONTRIBUTING.md has the options. */
+import { cpSync } from "node:fs";
+import { availableParallelism, tmpdir } from "node:os";
+import { join } from "node:path";
+import { parseArgs } from "node:util";
+import { createSemaphore } from "../../server/io/async/semaphore.ts";
+import type { Programs } from "../controllers/model.ts";
+import { programsVariable, rerunOnLoopback } from "../controllers/processes.ts";
+import { readCase, shrink, toSignature, writeCase } from "./cases.ts";
+import { drawHistory } from "./generate/history.ts";
+import { controllerTools, type History, libraryTools, type ToolName } from "./model.ts";
+import { type PlayedHistory, playHistory } from "./play/history.ts";
+import { findPrograms, withStage } from "./play/stage.ts";
+import { describeCase, describeFigures, listUnadvisedFields } from "./report.ts";
+
+const { values: options, positionals } = parseArgs({
+  allowPositionals: true,
+  options: {
+    seed: { type: "string", default: "1" },
+    histories: { type: "string", default: "30" },
+    tool: { type: "string", multiple: true, default: [] },
+    shrink: { type: "string" },
+    out: { type: "string", default: join(tmpdir(), "field-ownership-resolutions") },
+    replay: { type: "boolean", default: false },
+  },
+});
+
+function parseCount(name: string, text: string): number {
+  if (!/^\d{1,9}$/.test(text)) throw new Error(`--${name} needs a whole number of at most 9 digits`);
+  return Number(text);
+}
+
+function parseTool(name: string): ToolName {
+  const names = [...libraryTools, ...controllerTools];
+  const tool = names.find((candidate) => candidate === name);
+  if (tool === undefined) throw new Error(`there is no tool "${name}", only ${names.join(", ")}`);
+  return tool;
+}
+
+/** Several tools take turns by seed, so that a seed's history does not depend on where a run starts. */
+function listHistories(): readonly History[] {
+  if (options.replay !== positionals.length > 0) throw new Error("--replay takes the folders of cases, and nothing else takes paths");
+  if (options.replay) return positionals.map(readCase);
+  const chosenTools = options.tool.map(parseTool);
+  const first = parseCount("seed", options.seed);
+  const seeds = Array.from({ length: parseCount("histories", options.histories) }, (_, index) => first + index);
+  return seeds.map((seed) => drawHistory(seed, chosenTools[seed % chosenTools.length]));
+}
+
+const histories = listHistories();
+const tools = [...new Set(histories.map(({ tool }) => tool))];
+const shrinkLimit = options.shrink === undefined ? Number.POSITIVE_INFINITY : parseCount("shrink", options.shrink);
+if (tools.includes("flux") && tools.includes("kustomize-controller"))
+  throw new Error("kustomize-controller would also deploy the histories of flux: play them in separate runs");
+
+function toFolder({ history }: PlayedHistory, suffix = ""): string {
+  return join(options.out, `${history.tool}-${history.seed}${suffix}`);
+}
+
+/** Shrinks the first case of each kind of failure before any second one. */
+async function shrinkCases(failing: readonly PlayedHistory[], play: (history: History) => Promise<PlayedHistory>): Promise<void> {
+  const seen = new Map<string, number>();
+  const ranked = failing.flatMap((played) => {
+    const countSeen = (failure: PlayedHistory["failures"][number]): number => seen.get(toSignature(failure)) ?? 0;
+    const [failure] = played.failures.toSorted((a, b) => countSeen(a) - countSeen(b));
+    if (failure === undefined) return [];
+    const rank = countSeen(failure);
+    seen.set(toSignature(failure), rank + 1);
+    return { played, failure, rank };
+  });
+  const chosen = ranked.sort((a, b) => a.rank - b.rank).slice(0, shrinkLimit);
+  await Promise.all(
+    chosen.map(async ({ played, failure }) => {
+      const smallest = await shrink(played, failure, play);
+      const folder = toFolder(played, "-shrunk");
+      if (smallest === played) cpSync(toFolder(played), folder, { recursive: true });
+      else writeCase(folder, smallest);
+      console.log(`Shrunk, in ${folder}: ${describeCase(smallest)}`);
+    }),
+  );
+}
+
+function playAll(programs: Programs): Promise<number> {
+  // A history with a controller mostly waits for it.
+  const slots = createSemaphore(availableParallelism() * (controllerTools.some((tool) => tools.includes(tool)) ? 4 : 2));
+  return withStage(tools, programs, async (stage) => {
+    const start = performance.now();
+    const play = (history: History): Promise<PlayedHistory> => slots.run(() => playHistory(stage, history));
+    const all = await Promise.all(
+      histories.map(async (history) => {
+        const played = await play(history);
+        const hasFailed = played.failures.length > 0;
+        if (hasFailed || options.replay || listUnadvisedFields(played).length > 0) {
+          writeCase(toFolder(played, options.replay ? "-replayed" : ""), played);
+          console.log(`${hasFailed ? "FAILED" : "Passed"} ${describeCase(played)}`);
+        }
+        // A long run cannot keep every repository in memory.
+        const { evidence: _evidence, ...result } = played;
+        return result;
+      }),
+    );
+    console.log(`Played in ${Math.round((performance.now() - start) / 1000)} s`);
+    const failing = all.filter(({ failures }) => failures.length > 0);
+    if (!options.replay) await shrinkCases(failing, play);
+    console.log(describeFigures(all));
+    if (failing.length > 0) console.log(`The failing cases are in ${options.out}`);
+    console.log(`${all.length - failing.length} passed, ${failing.length} failed`);
+    return failing.length > 0 ? 1 : 0;
+  });
+}
+
+const programsText = process.env[programsVariable];
+process.exitCode = programsText === undefined ? rerunOnLoopback(findPrograms(tools)) : await playAll(JSON.parse(programsText));
