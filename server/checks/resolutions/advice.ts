@@ -6,6 +6,7 @@
 import { hasChildren, isCollection } from "../../../shared/fieldpath/value.ts";
 import type { Advice } from "../../../shared/ownership/finding.ts";
 import { attributeCollectionChanges } from "../../../shared/ownership/mergeBase.ts";
+import { isAppliersSecondaryEntry, isEntryOfApplier } from "../../../shared/ownership/owners.ts";
 import { classifyManager } from "../../../shared/ownership/roles.ts";
 import { compareCollections, describeItemsOrKeys, explainEquivalentValues } from "../../../shared/ownership/text/changeText.ts";
 import { capitalize, formatList, formatOwnerNames, formatShortValue } from "../../../shared/ownership/words.ts";
@@ -45,7 +46,7 @@ export function adviseOnDispute(dispute: Dispute, context: AdviceContext = {}): 
   const proposals = intents.flatMap((intent) => listProposals(dispute, intent).slice(0, 1));
   if (dispute.kind === "extra") return { ...adviseOnExtraFields(dispute, proposals), isFromResolutions: true };
   const speech: Speech = { ...context, dispute, isRecommended: recommended !== undefined };
-  const obstacles = speech.isRecommended ? [] : describeObstacles(speech, intents);
+  const obstacles = [...(speech.isRecommended ? [] : describeObstacles(speech, intents)), ...mentionOwnOldEntry(dispute)];
   const describeChoices = (namesForceOption: boolean): readonly Advice[] =>
     proposals.map((proposal) => describeProposal({ ...speech, namesForceOption }, proposal));
   const joinSentences = (selected: readonly Advice[]): string =>
@@ -206,7 +207,10 @@ function describeObstacles({ dispute, failures }: Speech, stated: readonly Inten
   const narrowingAdvice = adviseNarrowingIgnoreRule(snapshot, field.path);
   if (narrowingAdvice !== undefined) return [narrowingAdvice];
   const writingFailure = failures?.get("take-theirs");
-  if (habit !== "rewrites") return writingFailure === undefined ? [] : [`No edit keeps the live value: ${writingFailure}`];
+  if (habit !== "rewrites" && writingFailure !== undefined) return [`No edit keeps the live value: ${writingFailure}`];
+  if (habit === "controller" && !hasChildren(field.sent))
+    return [`If ${ownerNames} writes it again, configure it to write your value, or to leave this field alone`];
+  if (habit !== "rewrites") return [];
   const leavingFailure = failures?.get("leave");
   const ignoreDrift = snapshot.policy?.advice?.ignoreDrift;
   if (ignoreDrift !== undefined) return [`To leave it to ${ownerNames} between upgrades, ${ignoreDrift}. Each upgrade still overwrites it`];
@@ -222,6 +226,12 @@ function describeObstacles({ dispute, failures }: Speech, stated: readonly Inten
   return [`The file can't leave it to ${ownerNames}: configure ${ownerNames} to write your value, or to leave this field alone`];
 }
 
+/** The server's error then names the file's own manager among the others. */
+function mentionOwnOldEntry({ snapshot, kind, field, habit }: Dispute): readonly string[] {
+  const isShared = kind === "conflict" && habit !== "former" && field.managers.some((owner) => isAppliersSecondaryEntry(snapshot, owner));
+  return isShared ? ["An older managedFields entry of this file owns it too"] : [];
+}
+
 function describeDoingNothing({ authorship }: Dispute): string {
   return authorship.changedBy === "me"
     ? "The change is yours, so the apply needs nothing more"
@@ -229,5 +239,6 @@ function describeDoingNothing({ authorship }: Dispute): string {
 }
 
 function nameOwners({ snapshot, field }: Dispute): string {
-  return formatOwnerNames(snapshot, field.managers);
+  const others = field.managers.filter((owner) => !isEntryOfApplier(snapshot, owner));
+  return formatOwnerNames(snapshot, others.length > 0 ? others : field.managers);
 }

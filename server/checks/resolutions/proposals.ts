@@ -29,6 +29,7 @@ import { getForceOption } from "../rules/advice/tool.ts";
 import { isWithheld, planLeftoverRetirement } from "../rules/removals/leftBehind.ts";
 import { planConflictRetirement } from "../rules/retirement/conflictAdvice.ts";
 import { planLiveRemoval } from "../rules/retirement/liveRemoval.ts";
+import { isAnonymous } from "../rules/retirement/planRetirement.ts";
 import { describeRemovalHarm } from "../rules/retirement/protectedFields.ts";
 import type { ApplyOption, Dispute, Intent, Proposal } from "./model.ts";
 import { withApplyOptions } from "./steps.ts";
@@ -86,7 +87,7 @@ export function findForceObstacle({ snapshot, kind, field }: Dispute): "invalid"
 }
 
 /** The name under which a known tool applied this same file, if the applier, whose unknown name may be that tool's new one, never has. */
-function findFormerManagerName({ snapshot, field }: Dispute): string | undefined {
+export function findFormerManagerName({ snapshot, field }: Dispute): string | undefined {
   const { applier, live, object, kind } = snapshot;
   const [owner, otherOwner] = field.managers;
   if (owner === undefined || otherOwner !== undefined || owner.operation !== "Apply" || live.state !== "live") return undefined;
@@ -131,6 +132,8 @@ function proposeLeaving({ snapshot, kind, field, habit }: Dispute): readonly Ste
   const { applier, policy } = snapshot;
   const { path, managers, live } = field;
   if (kind === "lost-item" || live === undefined || !applier.decided) return [];
+  // A restore's entry holds the field, but nothing behind it keeps the field up to date.
+  if (managers.every((owner) => isAnonymous(snapshot, owner))) return [];
   const isFilledIn = isFilledByClusterIfOmitted(snapshot, path, managers) || isAtOrBelow(path, fieldPath("status"));
   const isRemovable = isFilledIn || (!hasItemsToKeep(snapshot, path) && !isNeededForCreation(snapshot, path));
   if (isRemovable && keepsLiveValueWithout(snapshot, field)) return [{ leaving: "removal" }];

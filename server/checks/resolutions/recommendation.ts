@@ -16,7 +16,7 @@ import { advisePlatformOptOut } from "../rules/advice/platforms.ts";
 import { isSecretData } from "../rules/advice/secrets.ts";
 import { onlyAddsTo } from "./dispute.ts";
 import type { Dispute, Intent } from "./model.ts";
-import { findForceObstacle, listProposals } from "./proposals.ts";
+import { findForceObstacle, findFormerManagerName, listProposals } from "./proposals.ts";
 
 /** The intent that the evidence asks for, among those for which `isAvailable` holds. Undefined if the user must choose. */
 export function recommendIntent(dispute: Dispute, isAvailable: (intent: Intent) => boolean): Intent | undefined {
@@ -34,6 +34,8 @@ function listDecidedIntents(dispute: Dispute): readonly Intent[] {
   if (kind === "lost-item") return ["keep-mine"];
   if (kind === "extra") return hasStoppedDeploying(dispute) ? ["take-over"] : [];
   if (findForceObstacle(dispute) !== undefined || advisePlatformOptOut(snapshot, field.managers) !== undefined) return [];
+  // Only the user knows whether the new name is meant as a move.
+  if (findFormerManagerName(dispute) !== undefined) return [];
   if (isSameValue(dispute)) return habit === "rewrites" && !hasChildren(field.sent) ? ["leave", "take-theirs"] : ["take-theirs"];
   switch (authorship.changedBy) {
     case "me":
@@ -64,11 +66,13 @@ function listIntentsForTheirChange(dispute: Dispute): readonly Intent[] {
 }
 
 /** All intents, in the order in which a choice states them. */
-export function orderIntents({ kind, authorship, habit }: Dispute): readonly Intent[] {
+export function orderIntents(dispute: Dispute): readonly Intent[] {
+  const { kind, authorship, habit } = dispute;
   if (kind === "extra")
     return habit === "hand" ? ["take-theirs", "keep-mine", "leave"] : ["take-over", "keep-mine", "take-theirs", "leave"];
+  if (findFormerManagerName(dispute) !== undefined) return ["keep-mine", "take-over", "merge", "take-theirs", "leave"];
   if (habit === "former") return ["take-over", "keep-mine", "merge", "take-theirs", "leave"];
-  if (habit === "rewrites") return ["merge", "leave", "take-theirs", "keep-mine"];
+  if (habit === "rewrites" || (habit === "controller" && !authorship.hasOwnEdit)) return ["merge", "leave", "take-theirs", "keep-mine"];
   if (authorship.hasOwnEdit || habit === "hand") return ["merge", "keep-mine", "take-theirs", "leave"];
   return ["merge", "take-theirs", "leave", "keep-mine"];
 }

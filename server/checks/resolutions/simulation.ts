@@ -18,6 +18,8 @@ import { dropRefusedFields, findConflict, predict, withoutFields } from "../../.
 import { classifyManager } from "../../../shared/ownership/roles.ts";
 import { mergeStringDataIntoData } from "../../../shared/ownership/secrets.ts";
 import type { Snapshot } from "../../../shared/ownership/snapshot.ts";
+import { getUpToDateLiveObject } from "../../../shared/ownership/snapshot.ts";
+import { findMistypedPlaceholders } from "../../../shared/ownership/validation/schemaProblems.ts";
 import type { ObjectState } from "../../../shared/ownership/writes/stateAfter.ts";
 import { predictSettledState } from "../../../shared/ownership/writes/stateAfter.ts";
 import { valueAtPath } from "../../../shared/typed/atPath.ts";
@@ -63,14 +65,19 @@ export function simulateResolution(dispute: Dispute, proposal: Proposal, prepare
   };
 }
 
-/** The user resolves the other conflicts separately, so they get their live values here. Memoized. */
+/**
+ * The user resolves the other conflicts separately, so they get their live values here. So does a placeholder in a number's place, which
+ * would leave the whole apply undecided. Memoized.
+ */
 export const setConflictsAside: (snapshot: Snapshot) => Snapshot = memoize((snapshot) => {
-  const { conflicts } = predict(snapshot);
-  if (conflicts.length === 0) return snapshot;
+  const paths = [...predict(snapshot).conflicts.map(({ path }) => path), ...findMistypedPlaceholders(snapshot)];
+  if (paths.length === 0) return snapshot;
   const { object, kind } = snapshot;
   let value = object.value;
-  for (const { path, live } of conflicts)
+  for (const path of paths) {
+    const live = valueAtPath(getUpToDateLiveObject(snapshot.live), path, kind.type);
     value = live === undefined ? withoutFields(value, [path], kind.type) : withLiveValue(value, { path, live }, kind.type);
+  }
   return { ...snapshot, object: { ...object, value } };
 });
 
