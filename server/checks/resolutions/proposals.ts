@@ -6,18 +6,18 @@
 import { getOrCompute, memoize } from "../../../shared/fieldpath/collections.ts";
 import { equalValues } from "../../../shared/fieldpath/compare.ts";
 import { fieldPath, isAtOrBelow } from "../../../shared/fieldpath/pathElement.ts";
-import { hasAtOrBelow, iteratePaths } from "../../../shared/fieldpath/set.ts";
 import { isCollection } from "../../../shared/fieldpath/value.ts";
 import type { FieldValueWrite } from "../../../shared/manifest/writeValues.ts";
 import { findNotationDifferences } from "../../../shared/ownership/compareValues.ts";
 import { hasItemsToKeep, isNeededForCreation } from "../../../shared/ownership/controllers.ts";
-import { keepsLiveValueIfOmitted } from "../../../shared/ownership/fields/droppedFields.ts";
+import { findDroppedFields, isPartialManifest, keepsLiveValueIfOmitted } from "../../../shared/ownership/fields/droppedFields.ts";
 import { findExclusiveFieldPairs } from "../../../shared/ownership/fields/excludedFields.ts";
 import { isFilledByClusterIfOmitted } from "../../../shared/ownership/fields/injectedFields.ts";
 import { getTypicalKind } from "../../../shared/ownership/managers.ts";
-import { computeAppliedLeafFields, isApplyEntryOf } from "../../../shared/ownership/owners.ts";
+import { isApplyEntryOf } from "../../../shared/ownership/owners.ts";
 import type { FieldConflict } from "../../../shared/ownership/predict.ts";
-import { predict } from "../../../shared/ownership/predict.ts";
+import { findContestedField, predict } from "../../../shared/ownership/predict.ts";
+import { hasDeployedManifest } from "../../../shared/ownership/roles.ts";
 import type { Snapshot } from "../../../shared/ownership/snapshot.ts";
 import { findInvalidFields } from "../../../shared/ownership/validation/invalidFields.ts";
 import { findDefaultOfLiveField } from "../../../shared/ownership/writes/defaults.ts";
@@ -87,16 +87,19 @@ export function findForceObstacle({ snapshot, kind, field }: Dispute): "invalid"
 }
 
 /** The name under which a known tool applied this same file, if the applier, whose unknown name may be that tool's new one, never has. */
-export function findFormerManagerName({ snapshot, field }: Dispute): string | undefined {
-  const { applier, live, object, kind } = snapshot;
+export function findFormerManagerName({ snapshot, kind, field }: Dispute): string | undefined {
+  const { applier, live } = snapshot;
+  if (kind !== "conflict") return undefined;
   const [owner, otherOwner] = field.managers;
   if (owner === undefined || otherOwner !== undefined || owner.operation !== "Apply" || live.state !== "live") return undefined;
   // That deployer sent its own rendering, and taking its name would not make a chart's objects part of its state.
   if (!["release", "deployer"].includes(getTypicalKind(owner)) || snapshot.rendered !== undefined) return undefined;
   if (!applier.decided || getTypicalKind({ ...owner, manager: applier.manager }) !== "program") return undefined;
   if (live.live.managedFields.some((entry) => isApplyEntryOf(applier.manager, entry))) return undefined;
-  const sentPaths = [...iteratePaths(computeAppliedLeafFields([object.value], kind))];
-  return sentPaths.every((path) => hasAtOrBelow(owner.fields, path)) ? owner.manager : undefined;
+  // Under that name, the apply would delete whatever else the tool applied.
+  const renamed = withApplyOptions(snapshot, [{ kind: "field-manager", manager: owner.manager }]);
+  const isSameFile = hasDeployedManifest(snapshot, owner) && !isPartialManifest(renamed) && findDroppedFields(renamed).removed.length === 0;
+  return isSameFile ? owner.manager : undefined;
 }
 
 /** A server-side apply tells list items apart by all their keys. It may meet the old client-side entry, which takes force once. */
@@ -146,7 +149,8 @@ function proposeLeaving({ snapshot, kind, field, habit }: Dispute): readonly Ste
 
 function keepsLiveValueWithout(snapshot: Snapshot, field: FieldConflict): boolean {
   const writtenPath = toWrittenPath(snapshot, field.path);
-  if (writtenPath === field.path) return keepsLiveValueIfOmitted(snapshot, field);
+  // One prediction answers for all contested fields of the object.
+  if (findContestedField(snapshot, writtenPath) !== undefined) return keepsLiveValueIfOmitted(snapshot, field);
   return keepsLiveValue(withoutManifestFields(snapshot, [writtenPath]), field.path);
 }
 

@@ -14,6 +14,7 @@ import { classifyManager } from "../../../shared/ownership/roles.ts";
 import { describeForceDamage, isInjectedValue } from "../rules/advice/force.ts";
 import { advisePlatformOptOut } from "../rules/advice/platforms.ts";
 import { isSecretData } from "../rules/advice/secrets.ts";
+import { isAnonymous } from "../rules/retirement/planRetirement.ts";
 import { onlyAddsTo } from "./dispute.ts";
 import type { Dispute, Intent } from "./model.ts";
 import { findForceObstacle, findFormerManagerName, listProposals } from "./proposals.ts";
@@ -40,7 +41,9 @@ function listDecidedIntents(dispute: Dispute): readonly Intent[] {
   switch (authorship.changedBy) {
     case "me":
       if (habit === "rewrites" && !hasChildren(field.sent)) return [];
-      return hasStoppedDeploying(dispute) ? ["take-over", "keep-mine"] : ["keep-mine"];
+      return hasStoppedDeploying(dispute) || field.managers.every((owner) => isAnonymous(snapshot, owner))
+        ? ["take-over", "keep-mine"]
+        : ["keep-mine"];
     case "them":
       return listIntentsForTheirChange(dispute);
     case "both-apart":

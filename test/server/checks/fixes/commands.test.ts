@@ -124,7 +124,8 @@ data:
 //- live context=it's
 metadata: { name: web, namespace: shop, resourceVersion: "7" }
 data:
-  a: old   # @ci=Update @ops
+  a: old   # @ci=Update
+  c: x     # @ops
   b: x     # @ci=Update @ci
 `)["hand-over"],
   ).toBe(

@@ -14,6 +14,8 @@ const root = path.join(import.meta.dirname, "../../../..");
 const modelsByFile: Readonly<Record<string, string>> = {
   "server/checks/rules/retirement/retirementText.ts": "it names migrate, which only prints a preview",
   "server/checks/fixes/force.ts": "afterCommand",
+  "server/cli/resolve/combinedResult.ts": "it quotes a flag of resolve",
+  "server/cli/resolve/recipeSteps.ts": "it names resolve, which never writes to the cluster",
   "server/commit/migrate/commands.ts": "findMigrationHarm, in plan.ts",
   "server/commit/migrate/patchFiles.ts": "it names the file of a patch that has been judged",
   "server/commit/migrate/scripts.ts": "it names a script of such files",
