@@ -9,11 +9,13 @@ export function adviseOnConflict(owner: ManagerIdentity, { options, isHelm }: Fa
   // A chart's crds/ are no part of its release, so there is nothing to retire or migrate.
   if (options.skipCrds !== undefined && objectKind === "CustomResourceDefinition")
     return `To keep the cluster's CRDs, install with ${options.skipCrds}. To use the chart's, apply them first: kubectl ownership check gives the command, unless it would lose data`;
-  const { role, kind } = classifyManager({ names: { aliases: {}, us: [] } }, owner);
+  const { role, kind, revertsChanges } = classifyManager({ names: { aliases: {}, us: [] } }, owner);
   const force = options.forceConflicts ?? "a forced apply";
   if (kind === "autoscaler") return `If an autoscaler still scales this object, remove the field from the manifest. Otherwise use ${force}`;
+  if (role === "controller" && revertsChanges === "yes")
+    return "Leave the field to that controller: remove it from the manifest, unless it is a list with items of yours. After a forced apply it would be written again";
   if (role === "controller" || isPlatformManager(owner.manager))
-    return "Leave the field to that controller: remove it from the manifest. After a forced apply it would be written again";
+    return "That program may write the field again, or may only have filled it in once. Run kubectl ownership resolve with your inputs to see the choices";
   const retireCommand = composeRetireCommand([owner]);
   // Only kubectl takes a client-side entry over by itself, which is what `migrate` plans without `--retire`.
   if (kind === "clientSide" || (isHelm && owner.manager === "helm"))

@@ -12,6 +12,7 @@ import type { LocatedObject, OpenFile } from "../openFiles/openFile.ts";
 import type { FileFinding, ObjectFinding, PlanFinding, PlanFix } from "../types/findings.ts";
 import type { Gap, ObjectOutcome, PlannedObject, PlanOptions } from "../types/plan.ts";
 import type { SkippedDocument } from "../types/session.ts";
+import { losesData } from "./dataLoss.ts";
 import { getPlanFileName, type PlanContext, type PlanFragment, selectFixesForFinding } from "./fragment.ts";
 import { recallOutline, rememberOutline } from "./outlineCache.ts";
 import { listSkippedDocuments } from "./skipping.ts";
@@ -72,7 +73,9 @@ export function planFile(
     for (const object of cachedObjects ?? []) objects.push(object);
     if (cachedObjects !== undefined) return [];
     const [locatedObjects, firstIndex] = [analysis.listObjects(file, yamlDocument), objects.length];
-    const findings = isOutline ? [] : locateDocumentFindings(analyzedDocuments[document], yamlDocument, document);
+    const allFindings = locateDocumentFindings(analyzedDocuments[document], yamlDocument, document);
+    // A loss of data is part of the verdict, so an outline has it too.
+    const findings = isOutline ? allFindings.filter(losesData) : allFindings;
     const skipReasons = listSkippedDocuments(sources, file, yamlDocument, undefined);
     const skipReasonsByOffset = new Map(skipReasons.map((skipReason) => [skipReason.range.start, skipReason]));
     const attachedReasons = new Set<unknown>();

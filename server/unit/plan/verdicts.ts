@@ -2,6 +2,7 @@
 
 import { formatCount, formatList } from "../../../shared/ownership/words.ts";
 import type { ApplyExtent, Plan, PlannedObject } from "../types/plan.ts";
+import { isCertainLoss } from "./dataLoss.ts";
 import { isDeferred, isUncertain } from "./fate.ts";
 import { formatActionCounts, listFindings, rankByUrgency, type Summary, summarize } from "./summary.ts";
 
@@ -104,6 +105,7 @@ export function describeObjectVerdict(planned: PlannedObject, plans: readonly Pl
     case "replace":
       return `${subject} ${mood} delete it and create it again`;
     case "update":
+      if (planned.findings.some(isCertainLoss)) return `${subject} would change it, with data loss`;
       if (extent === undefined || extent.fields === 0) return `${subject} would change it`;
       return `${subject} would change ${formatCount(extent.fields, "field")}${planned.restartsPods ? " and restart pods" : ""}`;
     case "unchanged":

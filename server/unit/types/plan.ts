@@ -335,7 +335,7 @@ export interface FileRewrite {
 
 /** Enables the optional parts of a plan, which cost time or memory and which only some callers need. */
 export interface PlanOptions {
-  /** False leaves the findings of objects out, for callers that only summarize the plan. */
+  /** False leaves the findings of objects out, except losses of data, for callers that only summarize the plan. */
   readonly objectFindings?: false;
   readonly states?: boolean;
   readonly fixes?: boolean;

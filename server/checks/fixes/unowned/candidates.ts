@@ -20,6 +20,8 @@ import type { Snapshot } from "../../../../shared/ownership/snapshot.ts";
 import { findServerDefault, withDefaults } from "../../../../shared/ownership/writes/defaults.ts";
 import { resolveSchemaType } from "../../../../shared/schema/resolve.ts";
 import { listValueChildren, type MapFieldOrListItem, valueAtPath } from "../../../../shared/typed/atPath.ts";
+import { describeOverwrittenSecretKeys } from "../../rules/removals/lostSecretKeys.ts";
+import { toWrittenPath } from "../keepLive/writeLiveValue.ts";
 
 export interface UnownedFieldCandidate {
   readonly path: FieldPath;
@@ -58,6 +60,8 @@ interface UnownedFieldSearch {
   readonly live: Value | undefined;
   readonly entries: readonly ManagedFieldsEntry[];
   readonly serverSetFields: FieldSet;
+  /** By printed path: the keys of `stringData` that the applier still owns, while another manager holds the stored value. */
+  readonly overwrittenSecretKeys: ReadonlyMap<string, readonly ManagedFieldsEntry[]>;
 }
 
 type TypedNode = Pick<MapFieldOrListItem, "value" | "type">;
@@ -75,6 +79,12 @@ export function findUnownedFieldCandidates(snapshot: Snapshot): readonly Unowned
       object.kind === "Secret" ? { ...entry, fields: union(entry.fields, renameStringDataToData(entry.fields)) } : entry,
     ),
     serverSetFields: fieldSetFromPaths([...findServerSetFields(snapshot), ...deletionFields]),
+    overwrittenSecretKeys: new Map(
+      describeOverwrittenSecretKeys(snapshot).flatMap(({ path }) => {
+        const writtenPath = toWrittenPath(snapshot, path);
+        return writtenPath === path ? [] : [[printPath(writtenPath), entries.filter(({ fields }) => has(fields, path))] as const];
+      }),
+    ),
   };
   return visitChildren(context, [], { value: object.value, type: kind.type });
 }
@@ -99,6 +109,8 @@ function visitChildren(context: UnownedFieldSearch, parentPath: FieldPath, node:
 
 function visitField(context: UnownedFieldSearch, path: FieldPath, node: TypedNode): readonly UnownedFieldCandidate[] {
   const { value } = node;
+  const overwrittenOwners = context.overwrittenSecretKeys.get(printPath(path));
+  if (overwrittenOwners !== undefined) return [{ path, value, cause: "otherManager", owners: overwrittenOwners }];
   const owners = context.entries.filter(({ fields }) => hasAtOrBelow(fields, path));
   const isOwnedByUser = owners.some((entry) => isUsersManagedFieldsEntry(context.snapshot, entry));
   if (!isLeaf(node) && (isOwnedByUser || !mustBeRemovedAsWhole(context, path, node, owners))) return visitChildren(context, path, node);

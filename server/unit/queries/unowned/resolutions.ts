@@ -1,20 +1,19 @@
 /**
  * Offers the merge or the live value for the conflicts that no ticked removal solves, and writes the ticked ones.
- * Invariant: a resolution starts ticked only if it keeps all that the file has, and adds only what a program has added.
+ * Invariant: a row starts ticked only if its resolution is recommended, or if it only adds what a program has added to the file's list.
  */
 
-import { isSubsetOf } from "../../../../shared/fieldpath/compare.ts";
 import { isAtOrBelow } from "../../../../shared/fieldpath/pathElement.ts";
-import { isList, isMap, type Value } from "../../../../shared/fieldpath/value.ts";
+import { isCollection, type Value } from "../../../../shared/fieldpath/value.ts";
 import { applyEdits } from "../../../../shared/manifest/applyEdits.ts";
 import { shiftEdits } from "../../../../shared/manifest/model.ts";
 import { findConflict } from "../../../../shared/ownership/predict.ts";
-import { getManagerRole } from "../../../../shared/ownership/roles.ts";
 import { getUpToDateLiveObject, type Snapshot } from "../../../../shared/ownership/snapshot.ts";
 import { formatObjectKey, formatOwnerNames, formatShortFieldPath } from "../../../../shared/ownership/words.ts";
 import type { ResolutionRow } from "../../../../shared/protocol/fixes.ts";
-import { valueAtPath } from "../../../../shared/typed/atPath.ts";
-import { buildLiveValueEdits, type LiveField, listSimulatedFixes, resolutionFixIds, simulateEdits } from "../../../checks/fixes/public.ts";
+import { buildLiveValueEdits, type LiveField, listSimulatedFixes, resolutionFixIds } from "../../../checks/fixes/public.ts";
+import type { Dispute } from "../../../checks/resolutions/public.ts";
+import { onlyAddsTo } from "../../../checks/resolutions/public.ts";
 import { applyConflict, checkSnapshot } from "../../../checks/rules/public.ts";
 import type { FileAnalyzer } from "../../analysis/analysis.ts";
 import type { UnitBuild } from "../../builds/builds.ts";
@@ -53,12 +52,11 @@ export function listResolutions(objects: readonly LocatedObject[], analysis: Fil
   return conflicts.slice(0, maxConflicts).flatMap(({ object, snapshot, conflict: { path, sent, managers } }) => {
     const offers = listSimulatedFixes({ code: applyConflict.code, path, ordinal: 0, snapshot });
     const fieldId = getFieldId(object, path);
-    const isByHand = managers.some((manager) => getManagerRole(snapshot, manager) === "hand");
-    return offers.flatMap(({ id, title, edits, drawback }): OfferedRow | readonly never[] => {
+    return offers.flatMap(({ id, title, drawback, resolution }): OfferedRow | readonly never[] => {
       // A pinned value conflicts again at the owner's next write, so the verdict would promise too much.
       if ((id !== resolutionFixIds.merge && id !== resolutionFixIds.useLiveValue) || drawback === "pinsValue") return [];
-      const value = valueAtPath(simulateEdits([snapshot], edits)?.[0]?.object.value, path, snapshot.kind.type);
-      if (value === undefined) return [];
+      const value = resolution?.proposal.writes?.[0]?.value;
+      if (resolution === undefined || value === undefined) return [];
       const row: ResolutionRow = {
         id: `${id} ${fieldId}`,
         fieldId,
@@ -66,7 +64,8 @@ export function listResolutions(objects: readonly LocatedObject[], analysis: Fil
         title: title.includes(formatShortFieldPath(path.slice(-1))) ? title : `${formatShortFieldPath(path)}: ${title}`,
         object: formatObjectKey(object.summary.key),
         name: formatShortFieldPath(path),
-        state: drawback === undefined && !isByHand && onlyAddsTo(sent, value) ? "ticked" : "unticked",
+        state:
+          drawback === undefined && (resolution.isRecommended || keepsProgramsItems(resolution.dispute, value)) ? "ticked" : "unticked",
         reason: `set by ${formatOwnerNames(snapshot, managers)}`,
       };
       return { row, object, snapshot, field: { path, live: value, sent, managers, isMoving: false } };
@@ -74,10 +73,10 @@ export function listResolutions(objects: readonly LocatedObject[], analysis: Fil
   });
 }
 
-/** Whether a list or map still has each of the file's entries. The server may have filled defaults into them. */
-function onlyAddsTo(sent: Value | undefined, value: Value): boolean {
-  if (isList(sent) && isList(value)) return sent.every((item) => value.some((other) => isSubsetOf(item, other)));
-  return isMap(sent) && isSubsetOf(sent, value);
+/** Keeping the items of others is what this command is asked for, so that needs no base. An edit of the user's still leaves it open. */
+function keepsProgramsItems({ field, authorship, habit }: Dispute, value: Value): boolean {
+  const isUndecided = authorship.changedBy === "unknown" && !authorship.hasOwnEdit;
+  return isUndecided && habit !== "hand" && isCollection(value) && onlyAddsTo(field.sent, value);
 }
 
 /** Writes the ticked resolutions into the texts that `removal` produces. `files` includes the removal's edits. */
