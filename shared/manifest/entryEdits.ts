@@ -71,7 +71,9 @@ function listItemEdits(source: EditedSource, list: ListNode, wanted: ValueList):
   if (removedIndexes !== undefined)
     return buildEntryRemovalEdits(source.text, list, new Set(list.entries.filter((_, index) => removedIndexes.includes(index))));
   const edit = buildListRewriteEdit(source, list, wanted);
-  return edit && [edit];
+  if (edit !== undefined) return [edit];
+  // Printed anew, the list would lose its comments.
+  return /\s#/.test(source.text.slice(list.start, list.end)) ? [] : undefined;
 }
 
 /** The indexes of the items that `shorter` lacks; undefined if it differs in any other way. */

@@ -48,11 +48,7 @@ export function buildValueWriteEdits(
   return edits !== undefined && editsYieldIntendedValues(object, writes, edits, type) ? edits : undefined;
 }
 
-/**
- * Like `buildValueWriteEdits` but unverified, for composing larger edits. The caller must verify the combined edits with
- * `editsYieldIntendedValues`.
- */
-export function buildUnverifiedWriteEdits(
+function buildUnverifiedWriteEdits(
   object: ManifestObject,
   writes: readonly FieldValueWrite[],
   type: SchemaType,
@@ -185,7 +181,7 @@ function detectYamlIndentation(text: string, root: YamlNode): YamlLayout {
 }
 
 /** Whether the edited text parses to the intended values. */
-export function editsYieldIntendedValues(
+function editsYieldIntendedValues(
   object: ManifestObject,
   writes: readonly FieldValueWrite[],
   edits: readonly TextEdit[],

@@ -4,7 +4,6 @@
  */
 
 import { computeRemovalEdits } from "../../../shared/manifest/dropFields.ts";
-import { buildValueWriteEdits } from "../../../shared/manifest/writeValues.ts";
 import { simulateResolution } from "../resolutions/simulation.ts";
 import { withApplyOptions } from "../resolutions/steps.ts";
 import { findNextRunHarm } from "../rules/commands/harm.ts";
@@ -16,6 +15,7 @@ import type { FindingToFix, FixProvider, OfferedFix } from "./fix.ts";
 import { forceFirstApply } from "./force.ts";
 import { addLiveFieldsToFile } from "./keepField.ts";
 import { restoreMergeKey } from "./keepItemKey.ts";
+import { buildOrderedWriteEdits } from "./keepLive/writeLiveValue.ts";
 import { mergeManagedFieldsEntry } from "./mergeEntry.ts";
 import { removeDuplicate } from "./removeDuplicate.ts";
 import { removeField } from "./removeField.ts";
@@ -116,7 +116,7 @@ export function proposeFixes(target: FindingToFix): readonly OfferedFix[] {
   return [...otherFixes, ...resolutionFixes].flatMap((proposal): readonly OfferedFix[] => {
     const { fieldRemovals, writes, preferred = false } = proposal;
     if (wantsPreferredOnly && !preferred) return [];
-    const writeEdits = writes && (buildValueWriteEdits(snapshot.object, writes, snapshot.kind.type) ?? []);
+    const writeEdits = writes && (buildOrderedWriteEdits(snapshot, writes) ?? []);
     if (writeEdits?.length === 0) return [];
     const removalResult = fieldRemovals && computeRemovalEdits(snapshot.object, fieldRemovals, snapshot.kind.type);
     if (fieldRemovals?.length === 0 || (removalResult !== undefined && removalResult.refused.length > 0)) return [];

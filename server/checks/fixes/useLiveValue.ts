@@ -10,7 +10,7 @@ import { formatList } from "../../../shared/ownership/words.ts";
 import { valueAtPath } from "../../../shared/typed/atPath.ts";
 import { listClaimTemplateNames } from "../rules/advice/dataLoss.ts";
 import type { FixProvider } from "./fix.ts";
-import { rewriteValue } from "./rewriteValue.ts";
+import { buildLiveValueEdits } from "./keepLive/writeLiveValue.ts";
 import { fitFieldIntoTitle, fitValueIntoTitle } from "./titles.ts";
 
 /** The one name of every fix that copies a value from the cluster into the file. It is their link, and starts their titles. */
@@ -34,8 +34,8 @@ export const useLiveValue: FixProvider = {
     // 80 and "80" are not always equivalent: in a port field, one is a number and the other a name.
     const preferred = isEquivalent && !notationCauses.includes("numberOrText");
     if (wantsPreferredOnly && !preferred) return [];
-    const edits = rewriteValue(snapshot, path, sent, live);
-    if (edits === undefined) return [];
+    const edits = buildLiveValueEdits(snapshot, { path, live });
+    if (edits === undefined || edits.length === 0) return [];
     const title = composeLiveValueTitle(path, live, sent, isEquivalent);
     return { title, shortTitle: useLiveValueName, link: useLiveValueName, preferred, edits };
   },

@@ -2,7 +2,7 @@ import fs from "node:fs";
 import path from "node:path";
 import { applyPatch } from "diff";
 import { expect, onTestFinished, test, vi } from "vitest";
-import { mergeRewrites, writeRewrites } from "../../../server/cli/rewrites.ts";
+import { mergeRewrites, printFileRewrite, writeRewrites } from "../../../server/cli/rewrites.ts";
 import { cli } from "../../support/cli.ts";
 import { folderWith } from "../../support/folder.ts";
 
@@ -191,4 +191,24 @@ test("an edit that two units share resolves the findings of both", () => {
   const rewrite = { file: "a.yaml", text: "01", edits: [{ range: { start: 0, end: 1 }, newText: "" }], fields: [] };
   const plans = ["prod", "staging"].map((code) => ({ rewrites: [{ ...rewrite, resolved: [{ code, severity: "error" } as never] }] }));
   expect(mergeRewrites(plans).rewrites).toMatchObject([{ edits: rewrite.edits, resolved: [{ code: "prod" }, { code: "staging" }] }]);
+});
+
+test.each([
+  ['tag: "1.10" # planted\n', '+tag: "1.20" # •••'],
+  ['image: {tag: "1.10", key: planted, user: web}\n', '+image: {tag: "1.20", key: •••, user: •••}'],
+  ['tags: ["1.10", "planted, tag: x"]\n', '+tags: ["1.20", •••]'],
+])("the diff of the values %j shows the written value and no other", (text, expectedLine) => {
+  const start = text.indexOf("1.10");
+  const edits = [{ range: { start, end: start + 4 }, newText: "1.20" }];
+  const diff = printFileRewrite({ file: "prod.yaml", text, edits }, "prod.yaml", [], false, ["web:1.10", "web:1.20"]);
+  expect(diff.split("\n")).toContain(expectedLine);
+  expect(diff).not.toContain("planted");
+});
+
+test("the diff hides a Secret's removed value, even if it is part of a public text", () => {
+  const kept = "apiVersion: v1\nkind: Secret\nmetadata: {name: db}\nstringData:\n  user: app\n";
+  const text = `${kept}  password: planted\n`;
+  const edits = [{ range: { start: kept.length, end: text.length }, newText: "" }];
+  const diff = printFileRewrite({ file: "db.yaml", text, edits }, "db.yaml", [], false, ["planted:1"]);
+  expect(diff).toMatch(/^- {2}password: •+$/m);
 });

@@ -116,3 +116,12 @@ test("writes a block scalar, and refuses a value that an anchor shares", async (
   expect(await fix()).toMatchObject({ code: 1, stderr: expect.stringContaining("cannot keep data.first") });
   expect(parse(read()).data).toEqual({ conf: "a=2\nb=3\n", first: "info", second: "info" });
 });
+
+test("a new list item goes to its live position", async () => {
+  const containers = "spec:\n  template:\n    spec:\n      containers:\n      - name: app # @ci\n        env:\n";
+  const host = "        - name: HOST";
+  const url = "        - name: URL";
+  const { fix, read } = setUp(`kind: Deployment\n${containers}${url}\n`, `${containers}${host} # @kubectl-edit=Update\n${url} # @ci\n`);
+  await fix();
+  expect(read()).toContain(`env:\n${host}\n${url}\n`);
+});

@@ -15,6 +15,7 @@ import {
   withoutKeyPath,
   withValueAtKeyPath,
 } from "../../../../shared/manifest/setValue.ts";
+import { buildValueWriteEdits, type FieldValueWrite } from "../../../../shared/manifest/writeValues.ts";
 import { describeMaskTokens } from "../../../../shared/ownership/secrets.ts";
 import { getUpToDateLiveObject, type Snapshot } from "../../../../shared/ownership/snapshot.ts";
 import type { SchemaType } from "../../../../shared/schema/model.ts";
@@ -29,16 +30,34 @@ export interface FieldChange {
 
 /** The edits of the manifest's document; undefined if its text cannot be edited that way. */
 export function buildLiveValueEdits(snapshot: Snapshot, change: FieldChange): readonly TextEdit[] | undefined {
+  return buildChangeEdits(snapshot, [change]);
+}
+
+/** Like `buildValueWriteEdits`, but a new list item goes to its live position. */
+export function buildOrderedWriteEdits(snapshot: Snapshot, writes: readonly FieldValueWrite[]): readonly TextEdit[] | undefined {
+  const { object, kind } = snapshot;
+  const addsItem = writes.some(({ path }) => {
+    const newElement = path[findExistingPathPrefix(object.value, path, kind.type).length];
+    return newElement !== undefined && newElement.kind !== "field";
+  });
+  if (!addsItem) return buildValueWriteEdits(object, writes, kind.type);
+  const changes = writes.map(({ path, value }) => ({ path, live: value }));
+  return buildChangeEdits(snapshot, changes);
+}
+
+function buildChangeEdits(snapshot: Snapshot, changes: readonly FieldChange[]): readonly TextEdit[] | undefined {
   const { object, kind, live } = snapshot;
   const { text, root } = object.source;
   const document = parseYamlDocumentAt(text, root.start);
-  if (document?.root === undefined || document.start + document.root.end < root.end || holdsMaskedValue(change)) return undefined;
+  if (document?.root === undefined || document.start + document.root.end < root.end || changes.some(holdsMaskedValue)) return undefined;
   // The items of a List do not start at the document's root. The text's own value is edited, since the snapshot's may be masked.
   const keys = findKeyPathAtOffset(document.root, root.start - document.start);
-  const editedObject = listWrittenChanges(snapshot, change).reduce(
-    (value, writtenChange) => withLiveValue(value, writtenChange, kind.type, getUpToDateLiveObject(live)),
-    valueAtKeyPath(document.value, keys) ?? null,
-  );
+  const editedObject = changes
+    .flatMap((change) => listWrittenChanges(snapshot, change))
+    .reduce(
+      (value, writtenChange) => withLiveValue(value, writtenChange, kind.type, getUpToDateLiveObject(live)),
+      valueAtKeyPath(document.value, keys) ?? null,
+    );
   const editedText = setValueInYamlText(text, root.start, keys, editedObject);
   return editedText === undefined ? undefined : computeTextEdits(text, editedText);
 }
