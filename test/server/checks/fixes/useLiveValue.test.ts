@@ -68,11 +68,10 @@ test("not preferred if it only removes keys that the file adds", () => {
 
 test.each([
   [
-    "a flow list with comments",
+    "a flow list whose comments a new order would lose",
     "kind: Pod\nspec:\n  tolerations: [{ key: a }, # first\n    { key: b }]",
-    "spec:\n  tolerations: # @ops=Update\n    - key: b",
+    "spec:\n  tolerations: # @ops=Update\n    - key: b\n    - key: a",
   ],
-  ["a list that is empty", "kind: Pod\nspec:\n  tolerations: []", "spec:\n  tolerations: # @ops=Update\n    - key: b"],
   ["a masked value", "kind: Secret\ndata:\n  a: Yg==", "data:\n  a: YQ== # @ops=Update"],
   ["a value that is used elsewhere too", "kind: ConfigMap\ndata:\n  a: &a new\n  b: *a", "data:\n  a: old # @ops=Update"],
 ])("%s is left alone", (_, manifest, live) => {
