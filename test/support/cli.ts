@@ -1,5 +1,6 @@
 /** Command lines run in this process, with a fake cluster. */
 import path from "node:path";
+import type { CliEnvironment } from "../../server/cli/model.ts";
 import { runCommandLine } from "../../server/cli/run.ts";
 import type { Cluster, ObjectReadResult } from "../../server/io/cluster/ports.ts";
 import { createFakeCluster } from "./cluster.ts";
@@ -22,6 +23,7 @@ export async function cli(
     /** The whole cluster, instead of `cluster`. */
     client?: Cluster;
     terminal?: boolean;
+    ask?: CliEnvironment["ask"];
     variables?: Readonly<Record<string, string>>;
   } = {},
 ): Promise<Answer> {
@@ -37,6 +39,7 @@ export async function cli(
       out.stderr += text;
     },
     stdin: async () => Buffer.from(world.stdin ?? ""),
+    ask: world.ask,
     now: () => Date.parse("2026-11-30T12:00:00Z"),
     cluster: async () => {
       if (world.client !== undefined) return world.client;

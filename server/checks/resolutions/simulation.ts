@@ -69,8 +69,12 @@ export function simulateResolution(dispute: Dispute, proposal: Proposal, prepare
  * The user resolves the other conflicts separately, so they get their live values here. So does a placeholder in a number's place, which
  * would leave the whole apply undecided. Memoized.
  */
-export const setConflictsAside: (snapshot: Snapshot) => Snapshot = memoize((snapshot) => {
-  const paths = [...predict(snapshot).conflicts.map(({ path }) => path), ...findMistypedPlaceholders(snapshot)];
+export const setConflictsAside: (snapshot: Snapshot) => Snapshot = memoize((snapshot) =>
+  withLiveValues(snapshot, [...predict(snapshot).conflicts.map(({ path }) => path), ...findMistypedPlaceholders(snapshot)]),
+);
+
+/** The snapshot whose manifest agrees with the live object at these paths. */
+export function withLiveValues(snapshot: Snapshot, paths: readonly FieldPath[]): Snapshot {
   if (paths.length === 0) return snapshot;
   const { object, kind } = snapshot;
   let value = object.value;
@@ -79,7 +83,7 @@ export const setConflictsAside: (snapshot: Snapshot) => Snapshot = memoize((snap
     value = live === undefined ? withoutFields(value, [path], kind.type) : withLiveValue(value, { path, live }, kind.type);
   }
   return { ...snapshot, object: { ...object, value } };
-});
+}
 
 /** A field that the server refused before the steps has a finding of its own, and does not hide what they do. Memoized. */
 export const predictResolvedState: (snapshot: Snapshot) => ObjectState | undefined = memoize((snapshot) =>

@@ -25,8 +25,8 @@ export function planCommands(snapshot: Snapshot, changes: readonly LiveChange[])
   return commands.every((command) => command !== undefined) ? commands : undefined;
 }
 
-/** The snapshot after the commands have run, with the apply's options. Undefined if the API server would refuse a command. */
-export function withSteps(edited: Snapshot, commands: readonly AdvisedCommand[], options: readonly ApplyOption[]): Snapshot | undefined {
+/** The snapshot after the commands have run. Undefined if the API server would refuse a command. */
+export function withCommands(edited: Snapshot, commands: readonly AdvisedCommand[]): Snapshot | undefined {
   let snapshot = edited;
   for (const { effect } of commands) {
     const after = isLiveObjectEffect(effect) ? simulateCommand(snapshot, effect) : undefined;
@@ -34,7 +34,7 @@ export function withSteps(edited: Snapshot, commands: readonly AdvisedCommand[],
     // After a take-over the applier's entry has more than the file, which would suggest a partial file.
     snapshot = after.applier.decided && !isPartialManifest(edited) ? { ...after, applier: { ...after.applier, partial: false } } : after;
   }
-  return withApplyOptions(snapshot, options);
+  return snapshot;
 }
 
 export function withApplyOptions(snapshot: Snapshot, options: readonly ApplyOption[]): Snapshot {

@@ -5,11 +5,13 @@
 
 import { groupBy } from "../../../../shared/fieldpath/collections.ts";
 import type { FieldPath } from "../../../../shared/fieldpath/pathElement.ts";
+import { equalPaths } from "../../../../shared/fieldpath/pathElement.ts";
 import { hasAtOrBelow } from "../../../../shared/fieldpath/set.ts";
 import { listScalarTexts, stringAt } from "../../../../shared/fieldpath/value.ts";
 import { isCurrentEntry } from "../../../../shared/ownership/fields/leftovers.ts";
 import type { AdvisedCommand } from "../../../../shared/ownership/finding.ts";
 import { getFinalApplyOutcome } from "../../../../shared/ownership/outcome.ts";
+import { predict } from "../../../../shared/ownership/predict.ts";
 import type { Snapshot } from "../../../../shared/ownership/snapshot.ts";
 import { getUpToDateLiveObject } from "../../../../shared/ownership/snapshot.ts";
 import { formatObjectKey } from "../../../../shared/ownership/words.ts";
@@ -22,7 +24,9 @@ import {
   predictResolvedState,
   setConflictsAside,
   simulateResolution,
-  withSteps,
+  withApplyOptions,
+  withCommands,
+  withLiveValues,
 } from "../../../checks/resolutions/public.ts";
 import { findCommandHarm } from "../../../checks/rules/public.ts";
 import type { ObjectEffects, Preview } from "../../types/resolutions.ts";
@@ -44,7 +48,10 @@ export interface Trial {
 
 export interface TriedChoice extends WrittenChoice, Pick<Outcome, "nextApply" | "laterEdit"> {}
 
-/** With `coversWholeApply`, the effects also have the objects that the apply changes in any case. */
+/**
+ * With `coversWholeApply`, the effects also have the objects that the apply changes in any case, and a conflict without a choice stays open.
+ * Otherwise force takes every conflict, as it does if the one resolution is carried out alone.
+ */
 export async function tryChoices(
   objects: readonly UnitObject[],
   choices: readonly Choice[],
@@ -65,7 +72,7 @@ export async function tryChoices(
   };
   const results: ObjectTrial[] = [];
   for (const object of objects.filter(isReached)) {
-    const result = tryObject(object, edited, choicesByObject.get(object) ?? [], options);
+    const result = tryObject(object, edited, choicesByObject.get(object) ?? [], options, coversWholeApply);
     if (result !== undefined && "failure" in result) return result;
     if (result !== undefined) results.push(result);
   }
@@ -96,6 +103,7 @@ function tryObject(
   edited: EditedObjects,
   choices: readonly WrittenChoice[],
   options: readonly ApplyOption[],
+  keepsConflictsOpen: boolean,
 ): ObjectTrial | SimulationFailure | undefined {
   const snapshot = choices[0]?.dispute.snapshot ?? getSnapshot(object);
   if (snapshot === undefined) return undefined;
@@ -110,8 +118,11 @@ function tryObject(
     snapshot,
     choices.flatMap(({ proposal }) => proposal.liveChange ?? []),
   );
-  const prepared = commands && withSteps(editedSnapshot, commands, options);
-  if (commands === undefined || prepared === undefined) return { failure: "no command was found that the API server accepts" };
+  const commanded = commands && withCommands(editedSnapshot, commands);
+  if (commands === undefined || commanded === undefined) return { failure: "no command was found that the API server accepts" };
+  const isChosen = (path: FieldPath): boolean => choices.some(({ dispute }) => equalPaths(dispute.field.path, path));
+  const openPaths = keepsConflictsOpen ? predict(commanded).conflicts.flatMap(({ path }) => (isChosen(path) ? [] : [path])) : [];
+  const prepared = withApplyOptions(withLiveValues(commanded, openPaths), options);
   const [harm] = commands.flatMap(({ effect }) => findCommandHarm(effect, snapshot) ?? []);
   if (harm !== undefined) return { failure: `its command would ${harm}` };
   const triedChoices: TriedChoice[] = [];
@@ -128,7 +139,7 @@ function tryObject(
     choices: triedChoices,
     commands,
     effects: { object: key, consequences },
-    isAccepted: ["unchanged", "changes", "creates"].includes(getFinalApplyOutcome(prepared).verdict),
+    isAccepted: openPaths.length === 0 && ["unchanged", "changes", "creates"].includes(getFinalApplyOutcome(prepared).verdict),
     destroysOthersData: consequences.some(({ isDestructive, path }) => isDestructive && isHeldByOthers(snapshot, path)),
   };
 }

@@ -1,0 +1,104 @@
+/** Which resolution the evidence recommends. The base is given as Helm's release, the best evidence there is. */
+import { describe, expect, test } from "vitest";
+import { parse } from "yaml";
+import { findDispute } from "../../../../server/checks/resolutions/dispute.ts";
+import { intents } from "../../../../server/checks/resolutions/model.ts";
+import { listProposals } from "../../../../server/checks/resolutions/proposals.ts";
+import { recommendIntent } from "../../../../server/checks/resolutions/recommendation.ts";
+import { checkSnapshot } from "../../../../server/checks/rules/check.ts";
+import { fromPlainJson } from "../../../../shared/fieldpath/value.ts";
+import { readFixture } from "../../../support/fixture.ts";
+
+interface History {
+  kind: string;
+  /** Places a value in an object's text. */
+  place: (value: string) => string;
+  base?: string;
+  mine: string;
+  theirs: string;
+  owners: string;
+}
+
+function judge({ kind, place, base, mine, theirs, owners }: History) {
+  const [written] = readFixture(
+    `//- manifest manager=ci\nkind: ${kind}\n${place(mine)}\n//- live\n${place(`${theirs} # ${owners}`)}\n`,
+  ).snapshots;
+  if (written === undefined) throw new Error("the fixture has no object");
+  const released = base && fromPlainJson({ kind, ...parse(place(base)) });
+  const snapshot = released ? { ...written, released, isInLastRelease: true } : written;
+  const finding = checkSnapshot(snapshot).find(({ code }) => code === "apply-conflict");
+  const dispute = finding && findDispute(snapshot, finding);
+  if (finding === undefined || dispute === undefined) throw new Error("the fixture has no conflict");
+  const offered = intents.filter((intent) => listProposals(dispute, intent).length > 0);
+  return { ...finding, offered, recommended: recommendIntent(dispute, (intent) => offered.includes(intent)) };
+}
+
+const replicas = { kind: "Deployment", place: (value: string) => `spec:\n  replicas: ${value}` };
+const autoscaler = "@kube-controller-manager=Update/scale";
+
+describe("a single value", () => {
+  test.each([
+    ["an autoscaler changed it", { base: "2", mine: "2", theirs: "5", owners: autoscaler }, "leave"],
+    ["an autoscaler holds it, and the base is not known", { mine: "2", theirs: "5", owners: autoscaler }, "leave"],
+    ["an operator changed it", { base: "2", mine: "2", theirs: "5", owners: "@db-operator=Update" }, "leave"],
+    ["an operator holds it, and the base is not known", { mine: "2", theirs: "5", owners: "@db-operator=Update" }, undefined],
+    ["the user and an autoscaler changed it", { base: "2", mine: "3", theirs: "5", owners: autoscaler }, undefined],
+    ["somebody changed it by hand", { base: "2", mine: "2", theirs: "5", owners: "@kubectl-edit=Update" }, undefined],
+    ["an unknown manager changed it", { base: "2", mine: "2", theirs: "5", owners: "@tuner" }, undefined],
+    ["the user changed a value that another manager shares", { base: "2", mine: "3", theirs: "2", owners: "@ci @tuner" }, "keep-mine"],
+  ])("%s", (_, history, intent) => expect(judge({ ...replicas, ...history }).recommended).toBe(intent));
+
+  test("an unknown manager gets every choice, and none is called the user's change", () => {
+    const { offered, advice } = judge({ ...replicas, mine: "2", theirs: "5", owners: "@tuner" });
+    expect(offered).toEqual(["keep-mine", "take-theirs", "leave"]);
+    expect(advice).toBe(
+      'To keep the live value, copy it into the file. To leave it to "tuner", remove the line. To overwrite it, apply once with --force-conflicts',
+    );
+  });
+
+  test("a lock's counter is left to its program, whatever its name", () => {
+    const lease = { kind: "Lease", place: (value: string) => `apiVersion: coordination.k8s.io/v1\nspec:\n  leaseTransitions: ${value}` };
+    expect(judge({ ...lease, mine: "0", theirs: "1", owners: "@upgrader=Update" }).recommended).toBe("leave");
+  });
+
+  test("a Secret's value is neither overwritten by a recommendation nor copied", () => {
+    const secret = { kind: "Secret", place: (value: string) => `data:\n  password: ${value}` };
+    const { recommended, offered } = judge({ ...secret, mine: "bmV3", theirs: "b2xk", owners: "@ci @rotator" });
+    expect(recommended).toBeUndefined();
+    expect(offered).not.toContain("take-theirs");
+  });
+});
+
+describe("an atomic list", () => {
+  const toRules = (resources: string) => `[${[...resources].map((name) => `{apiGroups: [""], resources: [${name}], verbs: [get]}`)}]`;
+  const judgeRules = (base: string | undefined, mine: string, theirs: string, owners: string) =>
+    judge({
+      kind: "Role",
+      place: (value) => `apiVersion: rbac.authorization.k8s.io/v1\nrules: ${value}`,
+      ...(base && { base: toRules(base) }),
+      mine: toRules(mine),
+      theirs: toRules(theirs),
+      owners,
+    });
+
+  test.each([
+    ["a program only added an item", "a", "a", "ab", "@tuner=Update", "take-theirs"],
+    ["a controller removed an item", "ab", "ab", "a", "@access-controller=Update", "take-theirs"],
+    ["an unknown manager removed an item", "ab", "ab", "a", "@tuner=Update", undefined],
+    ["both added an item", "a", "ab", "ac", "@kubectl-edit=Update", "merge"],
+    ["the cluster has another item, and the base is not known", undefined, "a", "ab", "@tuner=Update", undefined],
+  ])("%s", (_, base, mine, theirs, owners, intent) => {
+    const { recommended, offered } = judgeRules(base, mine, theirs, owners);
+    expect(recommended).toBe(intent);
+    expect(offered).not.toContain("leave");
+  });
+
+  test("access that was revoked by hand is not called the user's change, and force is said to give it back", () => {
+    const { detail, advice, recommended } = judgeRules("ab", "ab", "a", "@kubectl-patch=Update");
+    expect(recommended).toBeUndefined();
+    expect(detail).toBe('kubectl patch removed the item "b" from rules');
+    expect(advice).toBe(
+      'To undo that edit, apply once with --force-conflicts, which puts back the item "b". To keep it, use the live value',
+    );
+  });
+});

@@ -1,0 +1,210 @@
+/** `resolve` on plain files. test/resolutions carries the resolutions out with the real tools, and has overlays and charts. */
+import { readdirSync, readFileSync, writeFileSync } from "node:fs";
+import path from "node:path";
+import { describe, expect, test } from "vitest";
+import { printJson } from "../../../shared/fieldpath/json.ts";
+import { cli } from "../../support/cli.ts";
+import { readFixture } from "../../support/fixture.ts";
+import { folderWith } from "../../support/folder.ts";
+
+const inputs = "-f web.yaml --live live.json --field-manager ci --server-side";
+
+function printLive(manifest: string, liveText: string): string {
+  const live = readFixture(`//- manifest\n${manifest}//- live\n${liveText}`).snapshots[0]?.live;
+  return live?.state === "live" ? printJson(live.live.object) : "";
+}
+
+function setUp(manifest: string, liveText: string) {
+  const { text } = readFixture(`//- manifest\n${manifest}`);
+  const { root } = folderWith({ "web.yaml": text, "live.json": printLive(manifest, liveText) });
+  const run = (line: string, ask?: (question: string) => Promise<string | undefined>) => cli(`${line} ${inputs}`, { cwd: root, ask });
+  const runJson = async (line: string) => JSON.parse((await run(`${line} -o json`)).stdout);
+  return { root, text, run, runJson, read: () => readFileSync(path.join(root, "web.yaml"), "utf8") };
+}
+
+const manifest = `kind: Deployment
+spec:
+  replicas: 2
+  selector: {matchLabels: {app: web}}
+  template:
+    metadata: {labels: {app: web}}
+    spec:
+      containers:
+      - name: app
+        image: app:1 # pinned
+`;
+const live = `spec:
+  replicas: 5 # @kube-controller-manager=Update/scale
+  selector: {matchLabels: {app: web}} # @ci
+  template:
+    metadata:
+      labels:
+        app: web # @ci
+    spec:
+      containers:
+      - name: app # @ci
+        image: app:2 # @kubectl-set=Update
+`;
+
+/** Answers the questions in turn. A function is called for its answer, and may change the files meanwhile. */
+function answering(...answers: (string | (() => string))[]) {
+  return async () => {
+    const answer = answers.shift();
+    return typeof answer === "function" ? answer() : answer;
+  };
+}
+
+describe("without a terminal", () => {
+  test("--yes prints the recommended edit, writes nothing, and exits 1 while a choice is open", async () => {
+    const { run, read, text } = setUp(manifest, live);
+    const { code, stdout } = await run("resolve --yes");
+    expect(stdout).toContain("-  replicas: 2");
+    expect(stdout).toContain("Choose with --choose 'containers[app].image=INTENT'");
+    expect(stdout).not.toContain("will then succeed");
+    expect(code).toBe(1);
+    expect(read()).toBe(text);
+  });
+
+  test("--choose and --write make the edits, after which the check passes", async () => {
+    const { run, read, text } = setUp(manifest, live);
+    const { code, stdout } = await run("resolve --yes --choose image=take-theirs --write");
+    expect(stdout).toContain("The apply will then succeed");
+    expect(code).toBe(0);
+    expect(read()).toBe(text.replace("  replicas: 2\n", "").replace("app:1", "app:2"));
+    expect((await run("check")).code).toBe(0);
+  });
+
+  test("force is a step only once no conflict is open", async () => {
+    const { runJson } = setUp(manifest, live);
+    expect(await runJson("resolve --choose image=keep-mine")).toMatchObject({ steps: [], open: 1, succeeds: false });
+    const result = await runJson("resolve --choose Deployment/web:image=keep-mine --yes");
+    expect(result).toMatchObject({ steps: [{ kind: "edit" }, { kind: "option", arguments: ["--force-conflicts"] }], succeeds: true });
+    expect(result.consequences).toContainEqual(expect.objectContaining({ category: "restart" }));
+    expect(result.consequences).toContainEqual(expect.objectContaining({ before: "app:2", after: "app:1" }));
+    expect(result.consequences).not.toContainEqual(expect.objectContaining({ path: ".spec.replicas" }));
+  });
+
+  test.each([
+    ["--choose ports=leave", "no contested field is named ports"],
+    ["--choose image=merge", "merge is not possible for containers[app].image"],
+    ["--choose image=mine", 'invalid value "mine"'],
+    ["--choose image", "write PATH=INTENT"],
+  ])("%s is a usage error, and nothing is written", async (flags, message) => {
+    const { run, read, text } = setUp(manifest, live);
+    expect(await run(`resolve --yes --write ${flags}`)).toMatchObject({ code: 2, stderr: expect.stringContaining(message) });
+    expect(read()).toBe(text);
+  });
+
+  test("another error keeps it from promising success", async () => {
+    const { run } = setUp(`${manifest}  minReadySeconds: soon\n`, live);
+    const { code, stdout } = await run("resolve --yes --choose image=take-theirs");
+    expect(stdout).toContain("Correct 1 other error");
+    expect(stdout).not.toContain("will then succeed");
+    expect(code).toBe(1);
+  });
+});
+
+describe("on a terminal", () => {
+  test("Enter takes only a recommendation, b goes back, and the result is confirmed before it is written", async () => {
+    const { run, read, text } = setUp(manifest, live);
+    const { code, stdout } = await run("resolve", answering("s", "b", "", "", "2", "y"));
+    expect(stdout).toContain("1) Leave it to them: remove replicas (recommended)");
+    expect(code).toBe(0);
+    expect(read()).toBe(text.replace("  replicas: 2\n", "").replace("app:1", "app:2"));
+  });
+
+  test.each([[["q"]], [[""]], [["", "2", ""]]])("the answers %j write nothing", async (answers) => {
+    const { run, read, text } = setUp(manifest, live);
+    await run("resolve", answering(...answers));
+    expect(read()).toBe(text);
+  });
+
+  test.each([
+    ["web.yaml", (text: string) => `${text}# a note\n`],
+    ["live.json", () => printLive(manifest, live.replace("app:2", "app:3"))],
+  ])("nothing is written if %s changes before the confirmation", async (name, change) => {
+    const { run, read, root, text } = setUp(manifest, live);
+    const confirmAfterChange = () => {
+      writeFileSync(path.join(root, name), change(text));
+      return "y";
+    };
+    const { code, stderr } = await run("resolve", answering("", "2", confirmAfterChange));
+    expect(stderr).toContain("nothing was written: a file or a live object has changed since it was read");
+    expect(code).toBe(74);
+    expect(read()).toContain("replicas: 2");
+  });
+
+  test("an autoscaler that moves on meanwhile does not stop it", async () => {
+    const { run, read, root } = setUp(manifest, live);
+    const confirmAfterScaling = () => {
+      writeFileSync(path.join(root, "live.json"), printLive(manifest, live.replace("replicas: 5", "replicas: 6")));
+      return "y";
+    };
+    expect((await run("resolve", answering("", "2", confirmAfterScaling))).code).toBe(0);
+    expect(read()).not.toContain("replicas");
+  });
+});
+
+describe("check", () => {
+  test("ends with the steps that get the apply through, and writes no file", async () => {
+    const { run, root } = setUp(manifest, live);
+    expect((await run("check")).stdout.split("\n\n").at(-1)).toBe(`To get this apply through:
+  1. Edit web.yaml: remove replicas
+  2. Choose for containers[app].image (live "app:2", file "app:1")
+  3. Apply. If you keep a value of yours, apply once with --force-conflicts. Some choices restart pods
+Run "kubectl ownership resolve -f web.yaml --live live.json --field-manager ci --server-side" to go through these steps.
+`);
+    expect(readdirSync(root).toSorted()).toEqual(["live.json", "web.yaml"]);
+  });
+
+  test("gives each resolution as JSON, with edits that a program can make", async () => {
+    const { runJson, text } = setUp(manifest, live);
+    const [replicas] = (await runJson("check")).findings;
+    expect(replicas.resolutions).toMatchObject([
+      { intent: "leave", recommended: true, nextApply: "holds", laterEdit: "notInFile", otherConflicts: 1 },
+      { intent: "take-theirs", recommended: false, nextApply: "contested", laterEdit: "conflicts" },
+      { intent: "keep-mine", recommended: false, nextApply: "contested", laterEdit: "arrives" },
+    ]);
+    const line = text.split("\n").indexOf("  replicas: 2") + 1;
+    expect(replicas.resolutions[0].steps[0].edits).toEqual([
+      { range: { start: { line, column: 1 }, end: { line: line + 1, column: 1 } }, newText: "" },
+    ]);
+  });
+
+  test("says so if it has too many conflicts to try them, and resolve tries them all", async () => {
+    const printData = (suffix: string) => `data:\n${Array.from({ length: 26 }, (_, index) => `  k${index}: ${suffix}\n`).join("")}`;
+    const { run, runJson } = setUp(`kind: ConfigMap\n${printData("a")}`, printData("b # @tuner"));
+    expect(await runJson("check")).toMatchObject({ resolutionsOmitted: true });
+    expect((await run("check")).stdout).toContain("1. Choose for 26 conflicts");
+    expect((await runJson("resolve")).fields.map(({ resolutions }: { resolutions: unknown[] }) => resolutions.length)).toEqual(
+      Array(26).fill(3),
+    );
+  });
+});
+
+describe("a Secret", () => {
+  const secret = "kind: Secret\nstringData: {password: planted-one, user: planted-two, token: planted-three}\n";
+  const liveSecret = `data:
+  password: cGxhbnRlZC1mb3Vy # @rotator=Update
+  user: cGxhbnRlZC10d28= # @ci
+  token: cGxhbnRlZC1maXZl # @rotator=Update
+`;
+
+  test.each([
+    "resolve",
+    "resolve -o json",
+    "check -o json",
+    "resolve --choose password=leave --choose token=leave -o json",
+    "resolve --choose password=keep-mine --choose token=leave",
+  ])("%s prints none of its values", async (line) => {
+    const { stdout, stderr } = await setUp(secret, liveSecret).run(line);
+    expect(stdout).toContain("password");
+    expect(stdout + stderr).not.toMatch(/planted|cGxhbnRl|hidden:/);
+  });
+
+  test("a key that the file would overwrite through stringData can be left to its writer", async () => {
+    const { run, read } = setUp(secret, liveSecret);
+    expect((await run("resolve --choose password=leave --choose token=leave --write")).code).toBe(0);
+    expect(read()).toContain("stringData: {user: planted-two}");
+  });
+});
