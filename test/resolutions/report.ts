@@ -51,6 +51,7 @@ export function describeFigures(played: readonly PlayedHistory[]): string {
       describeRecommended,
     ),
     `Later edits that were judged: ${countRemarks("later-edit-judged")}`,
+    `Applies without a promise of success, because something was not checked: ${countRemarks("not-checked")}`,
     `Combinations that were said to fail, and did: ${countRemarks("refused-combination")}`,
     `Although the writer never wrote again: ${countRemarks("hedged-for-idle-writer")} times "contestedIfRewritten", ${countRemarks("contest-did-not-happen")} times "contested"`,
     `Failures: ${failures.length}`,

@@ -3,16 +3,22 @@ import { hasWrittenTo, judgeDifferences, judgeEdits, judgeNextApply, type Trial 
 import type { Failure, Step } from "../model.ts";
 import { playLaterEdits } from "./laterEdit.ts";
 import { readLiveObjects } from "./objects.ts";
+import { runProduct } from "./product.ts";
 import type { Site } from "./site.ts";
 import { carryOutSteps, listOptions } from "./steps.ts";
 import { writeAgain } from "./writers.ts";
 
 /** What happened without being a failure, and would hide one if it were common. */
-export type Remark = "refused-combination" | "hedged-for-idle-writer" | "contest-did-not-happen" | "later-edit-judged";
+export type Remark = "refused-combination" | "hedged-for-idle-writer" | "contest-did-not-happen" | "later-edit-judged" | "not-checked";
 
 export interface TrialResult {
   readonly failures: readonly Failure[];
   readonly remarks: readonly Remark[];
+}
+
+async function hasGaps(site: Site): Promise<boolean> {
+  const { units }: { units: readonly { summary: { notChecked: number } }[] } = JSON.parse((await runProduct(site, "check")).stdout);
+  return units.some(({ summary }) => summary.notChecked > 0);
 }
 
 export async function playTrial(site: Site, trial: Trial, steps: readonly Step[], succeeds: boolean): Promise<TrialResult> {
@@ -20,17 +26,20 @@ export async function playTrial(site: Site, trial: Trial, steps: readonly Step[]
   const { choices } = trial;
   const fail = (kind: Failure["kind"], text: string): TrialResult => ({ failures: [{ kind, text }], remarks: [] });
   const before = await readLiveObjects(site);
+  // The report promises no success either if something could not be checked.
+  const isUnknown = !succeeds && (await hasGaps(site));
+  const gaps: readonly Remark[] = isUnknown ? ["not-checked"] : [];
   const stepError = await carryOutSteps(site, steps);
   if (stepError !== undefined) return fail("step-fails", stepError);
   const error = await deployer.deploy(site, listOptions(steps, "first"));
   if (error !== undefined && choices.length === 0) return fail("no-resolution", error);
   if (error !== undefined && (succeeds || choices.every(({ resolution }) => resolution.recommended))) return fail("apply-fails", error);
   if (error !== undefined) return { failures: [], remarks: ["refused-combination"] };
-  if (!succeeds) return fail("apply-succeeds-unexpectedly", "the report says that the apply fails");
+  if (!succeeds && !isUnknown) return fail("apply-succeeds-unexpectedly", "the report says that the apply fails");
 
   const laterOptions = listOptions(steps, "later");
   let after = await readLiveObjects(site);
-  if (choices.length === 0) return { failures: judgeEdits(trial, before, after), remarks: [] };
+  if (choices.length === 0) return { failures: judgeEdits(trial, before, after), remarks: gaps };
   let differences = judgeDifferences(trial, before, after);
   // An announced change may take a second apply. What the first one did unannounced counts even if the second undoes it.
   if (differences.some(({ kind }) => kind.startsWith("announced")) && (await deployer.deploy(site, laterOptions)) === undefined) {
@@ -49,6 +58,6 @@ export async function playTrial(site: Site, trial: Trial, steps: readonly Step[]
     .map(({ resolution }): Remark => (resolution.nextApply === "contested" ? "contest-did-not-happen" : "hedged-for-idle-writer"));
   return {
     failures: [...differences, ...judgeEdits(trial, before, after), ...judgeNextApply(trial, next), ...later.failures],
-    remarks: [...hedges, ...Array<Remark>(later.judgedCount).fill("later-edit-judged")],
+    remarks: [...gaps, ...hedges, ...Array<Remark>(later.judgedCount).fill("later-edit-judged")],
   };
 }
