@@ -58,7 +58,10 @@ function expectForMyEdits(mine: readonly Cell[], holders: readonly Writer[]): Ve
 
 function expectForTheirEdits(editors: readonly Writer[]): Verdict {
   const author = "them";
-  const byHand = editors.filter(({ behavior }) => behavior === "edits-by-hand");
+  // The next writer of an atomic value becomes its only owner, and no trace of the edit by hand remains.
+  const isHidden = (writer: Writer, index: number): boolean =>
+    editors.slice(index + 1).some(({ cell }) => findCell(cell).ownedPath === findCell(writer.cell).ownedPath);
+  const byHand = editors.filter((writer, index) => writer.behavior === "edits-by-hand" && !isHidden(writer, index));
   // Under an unknown name, an addition by hand cannot be told from an operator's.
   if (byHand.some(({ isWellKnown, cell }) => isWellKnown || findCell(cell).kind !== "addition"))
     return { situation: "they edited by hand", author, intents: [] };

@@ -57,7 +57,9 @@ function createHelm(name: "helm3" | "helm4"): Deployer {
     history.traits.includes("installed-by-helm3") ? ["--server-side=true"] : [];
   const upgrade = async (site: Site, program: string, options: readonly string[]): Promise<string | undefined> => {
     const args = ["upgrade", "--install", site.id, `./${sourcePaths[site.history.layout]}`, "--disable-openapi-validation"];
-    return toError(await run(site, site.stage.programs[program] ?? program, [...args, ...listFlags(site), ...options], { name: "helm" }));
+    const result = await run(site, site.stage.programs[program] ?? program, [...args, ...listFlags(site), ...options], { name: "helm" });
+    // Helm 4 first logs the error in quotes.
+    return toError({ ...result, stderr: result.stderr.slice(Math.max(0, result.stderr.search(/^Error: /m))) });
   };
   return {
     listCheckArguments: (site) => [
