@@ -17,9 +17,9 @@ import type { FindingToFix, FixResolution, IdentifiedProposal } from "./fix.ts";
 import { resolutionFixIds } from "./fix.ts";
 import { proposeForce } from "./force.ts";
 import { composeAddFieldsTitle } from "./keepField.ts";
+import { buildLiveValueEdits } from "./keepLive/writeLiveValue.ts";
 import { proposeRetirement } from "./mergeEntry.ts";
 import { printRemoval } from "./removalFix.ts";
-import { rewriteValue } from "./rewriteValue.ts";
 import { fitFieldIntoTitle, fitTextIntoTitle, maxTitleLength } from "./titles.ts";
 import { composeLiveValueTitle, useLiveValueName } from "./useLiveValue.ts";
 
@@ -55,8 +55,8 @@ function printProposal(target: FindingToFix, resolution: FixResolution): readonl
 function printLiveValue({ dispute, isRecommended }: FixResolution): readonly IdentifiedProposal[] {
   const { snapshot, code, field } = dispute;
   const { path, live = null, sent = null } = field;
-  const edits = rewriteValue(snapshot, path, sent, live);
-  if (edits === undefined || isSpecificToLiveObject(dispute)) return [];
+  const edits = buildLiveValueEdits(snapshot, { path, live });
+  if (edits === undefined || edits.length === 0 || isSpecificToLiveObject(dispute)) return [];
   const isEquivalent = findNotationDifferences(snapshot, path, live, sent) !== undefined;
   return [
     {
@@ -78,8 +78,8 @@ function printAddition({ dispute: { code, field, leftovers }, proposal: { writes
 function printMerge({ dispute, proposal }: FixResolution): readonly IdentifiedProposal[] {
   const { snapshot, field, authorship } = dispute;
   const { merged = null } = authorship;
-  const edits = rewriteValue(snapshot, field.path, field.sent ?? null, merged);
-  if (edits === undefined || isSpecificToLiveObject(dispute)) return [];
+  const edits = buildLiveValueEdits(snapshot, { path: field.path, live: merged });
+  if (edits === undefined || edits.length === 0 || isSpecificToLiveObject(dispute)) return [];
   const remarks = describeForceStep(snapshot, proposal);
   const addRemarks = (text: string): string => [text, ...remarks.map((remark) => `(${remark})`)].join(" ");
   const titles = [...listMergeTitles(merged, field.sent), "Merge the live changes into the file"].map(addRemarks);
