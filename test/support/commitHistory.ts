@@ -16,6 +16,7 @@ export function historyOf(commits: readonly TestCommit[], overrides: Partial<Com
   const history: CommitHistory = {
     commits: versions.map(({ commit }) => commit),
     isComplete: true,
+    isPinned: false,
     savedAt: undefined,
     findVersion: (id) => ({ manifest: versions.find(({ commit }) => commit.id === id)?.manifest, isExact: true }),
     removesLines: () => false,

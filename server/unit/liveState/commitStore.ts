@@ -182,11 +182,12 @@ async function findSaveTime(texts: ReadonlyMap<string, string>, committedTexts: 
 
 const getHistoriesById = memoize((_: Reading) => new Map<VersionedId, CommitHistory>());
 
-function toHistory({ git, savedAt, objectsByCommit, removesLinesByCommit }: Reading, id: VersionedId): CommitHistory {
+function toHistory({ source, git, savedAt, objectsByCommit, removesLinesByCommit }: Reading, id: VersionedId): CommitHistory {
   const versionsByCommit = new Map<string, CommittedVersion | undefined>();
   return {
     commits: git.commits,
     isComplete: git.isComplete,
+    isPinned: source.isPinned,
     savedAt,
     findVersion: (commitId) => getOrCompute(versionsByCommit, commitId, () => objectsByCommit.get(commitId)?.(id)),
     removesLines: (commitId) => removesLinesByCommit.get(commitId),

@@ -26,6 +26,7 @@ export interface VersionSource {
   readonly texts: ReadonlyMap<string, string>;
   /** Whether a version is so cheap that all are read at once. */
   readonly readsAllVersions: boolean;
+  readonly isPinned: boolean;
   /** `trackedFiles`: those that the last commit has. Returns `unreadableObjects` once the source has used up its limits. */
   readVersion(texts: ReadonlyMap<string, string>, trackedFiles: ReadonlySet<string>): Promise<CommittedObjects>;
 }
@@ -45,6 +46,7 @@ export function createFileSource(documentCache: DocumentCache, file: OpenFile): 
     root,
     texts: new Map([[filePath, text]]),
     readsAllVersions: true,
+    isPinned: false,
     async readVersion(texts) {
       const ownDocuments = splitIntoDocuments(texts.get(filePath) ?? "", [], false);
       for (const document of ownDocuments) if (!documentsByText.has(document.text)) parsedLength += document.text.length;
@@ -89,6 +91,7 @@ export function createUnitSource(build: RenderedUnit, objectsByTexts: Map<string
     root,
     texts: currentTexts,
     readsAllVersions: false,
+    isPinned: build.isPinned === true,
     async readVersion(committedTexts, trackedFiles) {
       // A render cannot do without a file that is on disk, so one that was added later is emptied.
       const texts = new Map([...[...trackedFiles].map((file): [string, string] => [file, ""]), ...committedTexts]);

@@ -50,7 +50,7 @@ function isManifest(value: Value | undefined): value is Value {
 
 function findByRevision(search: Search): Candidates | undefined {
   const { appliedRevisions } = search.snapshot;
-  if (appliedRevisions === undefined) return undefined;
+  if (appliedRevisions === undefined || search.history.isPinned) return undefined;
   const { tool, commitIds } = appliedRevisions;
   const versions = commitIds.map((id) => ({ id, manifest: readManifest(search, id) }));
   if (search.unreadVersions.size > 0) return nothingFound;

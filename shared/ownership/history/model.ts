@@ -24,6 +24,8 @@ export interface CommitHistory {
   readonly commits: readonly Commit[];
   /** False in a shallow clone, and if older commits were left out. */
   readonly isComplete: boolean;
+  /** Whether the unit's source is a tag or a commit. Its controller's revision is then that of the source, and not of its declaration. */
+  readonly isPinned: boolean;
   /** When the uncommitted changes were saved. Undefined if there are none, or if some are unsaved. */
   readonly savedAt: number | undefined;
   /** Undefined until the commit has been read. */

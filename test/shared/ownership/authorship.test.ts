@@ -7,6 +7,7 @@ import { fromPlainJson } from "../../../shared/fieldpath/value.ts";
 import { findAuthorship } from "../../../shared/ownership/authorship.ts";
 import type { Snapshot } from "../../../shared/ownership/snapshot.ts";
 import { jsonPointerToFieldPath, valueAtPath } from "../../../shared/typed/atPath.ts";
+import { historyOf } from "../../support/commitHistory.ts";
 import { readFixture } from "../../support/fixture.ts";
 
 const readSnapshot = (source: string): Snapshot => readFixture(source).snapshots[0] ?? expect.unreachable();
@@ -134,4 +135,17 @@ test.each(["data", "stringData"])("a key of stringData is compared with the live
   const change = { path, live: valueAtPath(liveObject, path, kind.type), sent: valueAtPath(object.value, path, kind.type) };
   const authors = [liveObject, object.value].map((released) => findAuthorship({ ...snapshot, isInLastRelease: true, released }, change));
   expect(authors.map(({ changedBy }) => changedBy)).toEqual(["me", "them"]);
+});
+
+test.each([
+  [false, "them"],
+  [true, "unknown"],
+])("the applied revision is the base unless the source is pinned: %s", (isPinned, expected) => {
+  const snapshot = readSnapshot(
+    "\n//- manifest manager=ci\nkind: Deployment\nspec: {replicas: 3}\n//- live\nspec: {replicas: 5} # @other\n",
+  );
+  const committed = historyOf([{ manifest: snapshot.object.value }], { isPinned, isComplete: false });
+  const appliedRevisions = { tool: "Flux", commitIds: ["commit0"] };
+  const change = { path: fieldPath("spec", "replicas"), live: 5, sent: 3 };
+  expect(findAuthorship({ ...snapshot, committed, appliedRevisions }, change).changedBy).toBe(expected);
 });

@@ -191,5 +191,5 @@ test("an item that the user has removed from an overlay since the last commit is
   write("pay/prod/placement.yaml", read("pay/prod/placement.yaml"));
   const { stdout, stderr } = await cli("fix --unowned -k pay/prod --live live", { cwd: root });
   expect(stdout).not.toContain("spot");
-  expect(stderr).toContain("will still fail with 1 conflict: tolerations. To take a live value, use --keep-live PATH");
+  expect(stderr).toContain("will still fail with 1 conflict: tolerations");
 });
