@@ -236,7 +236,7 @@ test("status writes that move the entries stop neither the patch nor its undo, b
   const { write, run, attempt, get } = await open();
   write("web.yaml", printService("moving"));
   const applyStatus = (manager: string): string =>
-    `echo '{"apiVersion":"v1","kind":"Service","metadata":{"name":"moving"},"status":{"loadBalancer":{"ingress":[{"ip":"192.0.2.1"}]}}}' | kubectl apply --server-side --subresource status --field-manager ${manager} -f -`;
+    `echo '{"apiVersion":"v1","kind":"Service","metadata":{"name":"moving"},"status":{"loadBalancer":{"ingress":[{"ip":"192.0.2.1","ipMode":"VIP"}]}}}' | kubectl apply --server-side --subresource status --field-manager ${manager} -f -`;
   const listManagers = async (): Promise<readonly string[]> =>
     (await get("service/moving --show-managed-fields", ".metadata.managedFields[*].manager")).split(" ").toSorted();
   await run("kubectl apply -f web.yaml");
@@ -259,5 +259,5 @@ test("a port whose number was edited gets the file's number back, and keeps its 
   const findings = await check("-f web.yaml --server-side --field-manager ci");
   expect(findings).toMatchObject([{ code: "invalid-field", message: expect.stringContaining("the number of ports[http] was changed") }]);
   await run(`${findings[0]?.command} && ${apply}`);
-  expect(await get("service/renumbered", ".spec.ports[*]['port','nodePort']")).toBe(`80 ${nodePort}`);
+  expect(JSON.parse(await get("service/renumbered", ".spec.ports"))).toMatchObject([{ port: 80, nodePort: Number(nodePort) }]);
 });
