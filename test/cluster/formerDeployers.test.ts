@@ -242,10 +242,11 @@ test("status writes that move the entries stop neither the patch nor its undo, b
   await run("kubectl apply -f web.yaml");
   const { stdout } = await attempt("ownership migrate --retire kubectl -f web.yaml --server-side --field-manager ci");
   const [undoLine, line] = stdout.match(/^kubectl patch .*/gm) ?? [];
-  await run(`${applyStatus("a")} && ${line}`);
-  expect(await listManagers()).toEqual(["a", "ci"]);
-  await run(`${applyStatus("b")} && ${undoLine}`);
-  expect(await listManagers()).toEqual(["a", "b", "kubectl-client-side-apply"]);
+  // Entries of the same second are sorted by name, and this test may take less.
+  await run(`${applyStatus("x")} && ${line}`);
+  expect(await listManagers()).toEqual(["ci", "x"]);
+  await run(`${applyStatus("y")} && ${undoLine}`);
+  expect(await listManagers()).toEqual(["kubectl-client-side-apply", "x", "y"]);
   await run("kubectl set selector service/moving app=other");
   expect((await attempt(line ?? "")).stderr).toContain("rejected our request");
 });

@@ -114,13 +114,16 @@ export const copiedCommands: readonly FixScenario[] = [
   },
   {
     title: "a Secret's entry is handed over without its values",
-    history: [{ by: "kubectl-client-side-apply", applyClientSide: secret("fi-hidden", "{a: eDE=, b: eDE=}") }],
-    manifest: secret("fi-hidden", "{a: eDI=, b: eDE=}"),
+    history: [{ by: "kubectl-client-side-apply", applyClientSide: secret("fi-hidden, labels: {tier: old}", "{a: eDE=}") }],
+    manifest: secret("fi-hidden, labels: {tier: new}", "{a: eDE=}"),
     manager: "ci",
     code: "apply-conflict",
     fix: "hand-over",
     changes: [],
-    holds: [[["data"], { a: "eDI=", b: "eDE=" }]],
+    holds: [
+      [["data"], { a: "eDE=" }],
+      [["metadata", "labels"], { tier: "new" }],
+    ],
     records: ["ci"],
   },
   {
