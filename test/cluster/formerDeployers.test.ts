@@ -235,18 +235,18 @@ const printService = (name: string): string =>
 test("status writes that move the entries stop neither the patch nor its undo, but a changed value does", async () => {
   const { write, run, attempt, get } = await open();
   write("web.yaml", printService("moving"));
-  const applyStatus = (manager: string): string =>
-    `echo '{"apiVersion":"v1","kind":"Service","metadata":{"name":"moving"},"status":{"loadBalancer":{"ingress":[{"ip":"192.0.2.1","ipMode":"VIP"}]}}}' | kubectl apply --server-side --subresource status --field-manager ${manager} -f -`;
+  const applyStatus = (manager: string, ip: string): string =>
+    `echo '{"apiVersion":"v1","kind":"Service","metadata":{"name":"moving"},"status":{"loadBalancer":{"ingress":[{"ip":"${ip}"}]}}}' | kubectl apply --server-side --force-conflicts --subresource status --field-manager ${manager} -f -`;
   const listManagers = async (): Promise<readonly string[]> =>
     (await get("service/moving --show-managed-fields", ".metadata.managedFields[*].manager")).split(" ").toSorted();
   await run("kubectl apply -f web.yaml");
   const { stdout } = await attempt("ownership migrate --retire kubectl -f web.yaml --server-side --field-manager ci");
   const [undoLine, line] = stdout.match(/^kubectl patch .*/gm) ?? [];
   // Entries of the same second are sorted by name, and this test may take less.
-  await run(`${applyStatus("x")} && ${line}`);
+  await run(`${applyStatus("x", "192.0.2.1")} && ${line}`);
   expect(await listManagers()).toEqual(["ci", "x"]);
-  await run(`${applyStatus("y")} && ${undoLine}`);
-  expect(await listManagers()).toEqual(["kubectl-client-side-apply", "x", "y"]);
+  await run(`${applyStatus("y", "192.0.2.2")} && ${undoLine}`);
+  expect(await listManagers()).toEqual(["kubectl-client-side-apply", "y"]);
   await run("kubectl set selector service/moving app=other");
   expect((await attempt(line ?? "")).stderr).toContain("rejected our request");
 });

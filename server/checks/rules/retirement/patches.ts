@@ -91,7 +91,10 @@ function mayHaveStatus(kind: KindInfo, { object }: LiveObject): boolean {
   return valueAt(object, "status") !== undefined || getFieldType(kind.type, "status") !== undefined;
 }
 
-/** The server sorts Apply entries first, and then by time. A first apply of the status therefore moves all Update entries. */
+/**
+ * The server sorts Apply entries first, and then by time. A first apply of the status therefore moves all Update entries. One that changes
+ * no value gets no time and moves every entry, which is accepted: without any test of an entry, a stale patch could orphan its new fields.
+ */
 function isMovedByStatusWrite(storedEntry: Value): boolean {
   const isOfStatus = stringAt(storedEntry, "subresource") === "status" || valueAt(storedEntry, "fieldsV1", "f:status") !== undefined;
   return isOfStatus || stringAt(storedEntry, "operation") !== "Apply";
