@@ -102,6 +102,7 @@ export function isBookkeepingField(path: FieldPath): boolean {
 const toolWrittenAnnotationKeys: readonly string[] = [
   "kubectl.kubernetes.io/restartedAt",
   "deployment.kubernetes.io/revision",
+  "deprecated.daemonset.template.generation",
   "kubernetes.io/change-cause",
   lastAppliedAnnotation,
 ];

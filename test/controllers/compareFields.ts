@@ -2,12 +2,13 @@
 
 import { listFieldOwners, type OwnedField } from "../../server/checks/printers/fieldOwners.ts";
 import { hashWithProcessKey } from "../../server/io/files/processDigest.ts";
-import type { BeforeAfterStates, ObjectState } from "../../server/unit/types/plan.ts";
+import type { BeforeAfterStates } from "../../server/unit/types/plan.ts";
 import { decodeManagedFields } from "../../shared/apply/managedFields.ts";
 import { printJson } from "../../shared/fieldpath/json.ts";
 import { printPath } from "../../shared/fieldpath/printPath.ts";
 import { fromPlainJson, isList, isMap, type Value } from "../../shared/fieldpath/value.ts";
 import { maskSecret } from "../../shared/ownership/secrets.ts";
+import type { ObjectState } from "../../shared/ownership/writes/stateAfter.ts";
 import type { Manifest } from "./manifest.ts";
 
 export interface FieldComparison {

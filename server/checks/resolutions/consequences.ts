@@ -5,7 +5,7 @@
 
 import { equalValues } from "../../../shared/fieldpath/compare.ts";
 import type { FieldPath } from "../../../shared/fieldpath/pathElement.ts";
-import { fieldPath, isAtOrBelow, serializePathElement } from "../../../shared/fieldpath/pathElement.ts";
+import { equalPaths, fieldPath, isAtOrBelow, serializePathElement } from "../../../shared/fieldpath/pathElement.ts";
 import type { Value } from "../../../shared/fieldpath/value.ts";
 import { asMap, hasChildren, isCollection, isList, mapValues, valueAt, withEntry } from "../../../shared/fieldpath/value.ts";
 import type { Range } from "../../../shared/manifest/model.ts";
@@ -19,7 +19,7 @@ import { formatCount } from "../../../shared/ownership/words.ts";
 import { isBuiltInKind } from "../../../shared/schema/bundled.ts";
 import type { SchemaType } from "../../../shared/schema/model.ts";
 import type { MapFieldOrListItem } from "../../../shared/typed/atPath.ts";
-import { listValueChildren } from "../../../shared/typed/atPath.ts";
+import { listValueChildren, valueAtPath } from "../../../shared/typed/atPath.ts";
 import { deletesClaims, readReplicas } from "../rules/advice/dataLoss.ts";
 import type { ConsequenceCategory } from "./categories.ts";
 import { categorizeField, compareByCategory, destroysValue } from "./categories.ts";
@@ -47,7 +47,11 @@ export function listConsequences(snapshot: Snapshot, objectAfter: Value): readon
     ...differences.map((difference) => toConsequence(snapshot, difference, describeDifference(difference))),
     ...listReorderedLists(whole, snapshot.kind.type).map((list) => toConsequence(snapshot, list, `reorders ${nameField(list.path)}`)),
   ];
-  const effects = [...findDeletedClaims(liveObject, objectAfter), ...findRestart(objectAfter, changes)];
+  const effects = [
+    ...findDeletedClaims(liveObject, objectAfter),
+    ...findRestart(objectAfter, changes),
+    ...findTemplateGenerationChange(snapshot, liveObject, changes),
+  ];
   return [...effects, ...changes].sort(compareByCategory);
 }
 
@@ -62,6 +66,8 @@ function withoutServerRecords(object: Value): Value {
 function isStored(snapshot: Snapshot, { path, before, after }: DifferingField): boolean {
   const isEmpty = (value: Value | undefined): boolean =>
     value === undefined || value === null || (isCollection(value) && !hasChildren(value));
+  // The server keeps that count itself, whatever an apply sends.
+  if (equalPaths(path, templateGenerationPath)) return false;
   if (!isBuiltInKind(snapshot.object) && !isAtOrBelow(path, fieldPath("metadata"))) return true;
   if (before === undefined || after === undefined) return !(isEmpty(before) && isEmpty(after));
   return findNotationDifferences(snapshot, path, before, after) === undefined;
@@ -92,6 +98,16 @@ function listReorderedLists({ path, before, after }: DifferingField, type: Schem
 function findRestart(objectAfter: Value, changes: readonly Consequence[]): readonly Consequence[] {
   if (!rollsOutTemplateChanges(objectAfter) || !changes.some(({ path }) => isAtOrBelow(path, podTemplatePath))) return [];
   return [{ category: "restart", path: podTemplatePath, text: "restarts the pods" }];
+}
+
+const templateGenerationPath = fieldPath("metadata", "annotations", "deprecated.daemonset.template.generation");
+
+/** The API server counts the changes of a DaemonSet's template in an annotation. */
+function findTemplateGenerationChange(snapshot: Snapshot, liveObject: Value, changes: readonly Consequence[]): readonly Consequence[] {
+  const before = valueAtPath(liveObject, templateGenerationPath, snapshot.kind.type);
+  if (before === undefined || !changes.some(({ path }) => isAtOrBelow(path, podTemplatePath))) return [];
+  const difference = { path: templateGenerationPath, before, after: String(Number(before) + 1) };
+  return [toConsequence(snapshot, difference, describeDifference(difference))];
 }
 
 /** With `whenScaled: Delete`, the claims of every ordinal that leaves a StatefulSet's range are deleted. */

@@ -14,6 +14,7 @@ import { findUnsettledField } from "../../../shared/ownership/comparison/settlin
 import { areControllers } from "../../../shared/ownership/controllers.ts";
 import type { Leftover } from "../../../shared/ownership/fields/leftovers.ts";
 import type { Finding } from "../../../shared/ownership/finding.ts";
+import type { CommitHistory } from "../../../shared/ownership/history/model.ts";
 import { isEntryOfApplier } from "../../../shared/ownership/owners.ts";
 import type { FieldConflict } from "../../../shared/ownership/predict.ts";
 import { findContestedField } from "../../../shared/ownership/predict.ts";
@@ -35,11 +36,13 @@ import { selfConflict } from "../rules/ownership/selfConflict.ts";
 import { takesOver } from "../rules/ownership/takesOver.ts";
 import { groupLeftBehindFields, leftBehind } from "../rules/removals/leftBehind.ts";
 import { isRetirable } from "../rules/retirement/planRetirement.ts";
+import { findChangedKey } from "../rules/validity/changedKeys.ts";
+import { invalidField } from "../rules/validity/invalidField.ts";
 import { findFlippingField } from "./flippingField.ts";
 import type { Dispute, WriterHabit } from "./model.ts";
 
 /** The codes of the findings that are about another manager's field. */
-export const disputeCodes: readonly string[] = [
+const disputeCodes: readonly string[] = [
   applyConflict,
   selfConflict,
   takesOver,
@@ -52,13 +55,20 @@ export const disputeCodes: readonly string[] = [
   staysOutOfSync,
 ].map(({ code }) => code);
 
-/** Undefined if the finding is of another kind, or if no other manager is involved in it. Memoized. */
-export function findDispute(snapshot: Snapshot, { code, path }: Pick<Finding, "code" | "path">): Dispute | undefined {
-  if (!disputeCodes.includes(code) || !snapshot.applier.decided) return undefined;
-  return getOrCompute(getDisputeCache(snapshot), `${code} ${printPath(path)}`, () => [buildDispute(snapshot, code, path)])[0];
+/** Whether `findDispute` is worth asking. An invalid field is another manager's doing only if the finding names one. */
+export function mayBeDisputed({ code, managers = [] }: Pick<Finding, "code"> & Partial<Pick<Finding, "managers">>): boolean {
+  return disputeCodes.includes(code) || (code === invalidField.code && managers.length > 0);
 }
 
-const getDisputeCache = memoize((_: Snapshot) => new Map<string, readonly (Dispute | undefined)[]>());
+/** Undefined if the finding is of another kind, or if no other manager is involved in it. Memoized. */
+export function findDispute(snapshot: Snapshot, { code, path }: Pick<Finding, "code" | "path">): Dispute | undefined {
+  if (!(disputeCodes.includes(code) || code === invalidField.code) || !snapshot.applier.decided) return undefined;
+  const disputes = getOrCompute(getDisputeCache(snapshot), snapshot.committed?.(), () => new Map());
+  return getOrCompute(disputes, `${code} ${printPath(path)}`, () => [buildDispute(snapshot, code, path)])[0];
+}
+
+/** A history can arrive while the snapshot stays the same, so both are keys. */
+const getDisputeCache = memoize((_: Snapshot) => new Map<CommitHistory | undefined, Map<string, readonly (Dispute | undefined)[]>>());
 
 function buildDispute(snapshot: Snapshot, code: string, path: FieldPath): Dispute | undefined {
   const leftovers = listLeftoversOfFinding(snapshot, code, path);
@@ -71,6 +81,12 @@ function buildDispute(snapshot: Snapshot, code: string, path: FieldPath): Disput
     const managers = [...new Set(leftovers.map(({ owner }) => owner))];
     return toDispute("extra", { path, managers, live: firstLeftover.live, sent: undefined, certainty: { kind: "certain" } });
   }
+  const changedKey = code === invalidField.code || code === editedByHand.code ? findChangedKey(snapshot, path) : undefined;
+  if (changedKey !== undefined) {
+    const { live, owner } = changedKey.liveItem;
+    return toDispute("changed-key", { ...readField(snapshot, changedKey.path), live, managers: [owner] });
+  }
+  if (code === invalidField.code) return undefined;
   if (code === lostItem.code) return toDispute("lost-item", readField(snapshot, path));
   if (code === staysOutOfSync.code && findUnsettledField(snapshot, path)?.cause !== "rewritten") return undefined;
   const contested = findContestedField(snapshot, path);

@@ -21,9 +21,9 @@ export interface Dispute {
   readonly code: string;
   /**
    * `conflict`: the apply fails. `overwrite`: it silently replaces their value. `extra`: the live object has fields that the file lacks.
-   * `lost-item`: a client-side apply drops an item of the file.
+   * `lost-item`: a client-side apply drops an item of the file. `changed-key`: the merge key of a list item was changed in the cluster.
    */
-  readonly kind: "conflict" | "overwrite" | "extra" | "lost-item";
+  readonly kind: "conflict" | "overwrite" | "extra" | "lost-item" | "changed-key";
   /** The field of the finding, with both values and the other managers. */
   readonly field: FieldConflict;
   /** All fields of an `extra` dispute. Empty for the other kinds. */
@@ -55,6 +55,7 @@ export type LiveChange =
   /** Takes fields out of kubectl's last-applied annotation. */
   | { readonly kind: "forget"; readonly paths: readonly FieldPath[] }
   | { readonly kind: "retire"; readonly entries: readonly ManagedFieldsEntry[] }
+  | { readonly kind: "restore-key"; readonly path: FieldPath }
   | { readonly kind: "remove"; readonly leftovers: readonly Leftover[] };
 
 /** An option of the next apply. It acts on every object of that apply. */

@@ -37,7 +37,7 @@ import { withApplyOptions } from "./steps.ts";
 /** The proposals for one intent, best first. Memoized. */
 export function listProposals(dispute: Dispute, intent: Intent): readonly Proposal[] {
   return getOrCompute(getProposalCache(dispute), intent, () => {
-    const stepLists = (dispute.kind === "extra" ? extraFieldProposers : valueProposers)[intent](dispute);
+    const stepLists = proposersByKind[dispute.kind][intent]?.(dispute) ?? [];
     return stepLists.map((steps) => ({ ...steps, intent }));
   });
 }
@@ -45,10 +45,10 @@ export function listProposals(dispute: Dispute, intent: Intent): readonly Propos
 const getProposalCache = memoize((_: Dispute) => new Map<Intent, readonly Proposal[]>());
 
 type Steps = Omit<Proposal, "intent">;
-type Proposers = Readonly<Record<Intent, (dispute: Dispute) => readonly Steps[]>>;
+type Proposers = Readonly<Partial<Record<Intent, (dispute: Dispute) => readonly Steps[]>>>;
 
 const valueProposers: Proposers = {
-  "keep-mine": (dispute) => (dispute.kind === "lost-item" ? proposeServerSideApply(dispute) : proposeKeepingMine(dispute)),
+  "keep-mine": proposeKeepingMine,
   "take-theirs": proposeTakingTheirs,
   merge: proposeMerge,
   leave: proposeLeaving,
@@ -59,9 +59,16 @@ const extraFieldProposers: Proposers = {
   "keep-mine": proposeRemovingExtraFields,
   "take-theirs": ({ snapshot, leftovers }) =>
     snapshot.object.kind === "Secret" ? [] : [{ writes: leftovers.map(({ path, live }) => ({ path, value: live })) }],
-  merge: () => [],
   leave: ({ leftovers }) => (leftovers.every(({ fate }) => fate === "stays") ? [{}] : []),
   "take-over": proposeRetiringHolders,
+};
+
+const proposersByKind: Readonly<Record<Dispute["kind"], Proposers>> = {
+  conflict: valueProposers,
+  overwrite: valueProposers,
+  extra: extraFieldProposers,
+  "lost-item": { "keep-mine": proposeServerSideApply },
+  "changed-key": { "keep-mine": ({ field: { path } }) => [{ liveChange: { kind: "restore-key", path } }] },
 };
 
 const force: ApplyOption = { kind: "force" };
@@ -109,9 +116,9 @@ function proposeServerSideApply({ snapshot }: Dispute): readonly Steps[] {
   return [{ options: needsForce ? [serverSide, force] : [serverSide] }];
 }
 
-function proposeTakingTheirs({ snapshot, kind, field }: Dispute): readonly Steps[] {
+function proposeTakingTheirs({ snapshot, field }: Dispute): readonly Steps[] {
   const { path, live, sent, managers } = field;
-  if (kind === "lost-item" || isFilledByClusterIfOmitted(snapshot, path, managers) || isAtOrBelow(path, fieldPath("status"))) return [];
+  if (isFilledByClusterIfOmitted(snapshot, path, managers) || isAtOrBelow(path, fieldPath("status"))) return [];
   if (live === undefined) return isNeededForCreation(snapshot, path) ? [] : [{ leaving: "removal" }];
   if (live === null || sent === undefined || snapshot.object.kind === "Secret" || equalValues(live, sent)) return [];
   return [{ writes: [{ path, value: live }] }];
@@ -121,7 +128,7 @@ function proposeMerge(dispute: Dispute): readonly Steps[] {
   const { snapshot, kind, field, authorship } = dispute;
   const { path, live, sent, managers } = field;
   const { merged } = authorship;
-  if (kind === "lost-item" || merged === undefined || live === undefined || sent === undefined) return [];
+  if (merged === undefined || live === undefined || sent === undefined) return [];
   if (snapshot.object.hasMaskedValues || isFilledByClusterIfOmitted(snapshot, path, managers)) return [];
   // A merge that only spells out the server's defaults takes nothing from anyone.
   const isMine = equalValues(merged, sent) || findNotationDifferences(snapshot, path, merged, sent) !== undefined;
@@ -131,10 +138,10 @@ function proposeMerge(dispute: Dispute): readonly Steps[] {
 }
 
 /** A client-side apply deletes what it sent before, even if another manager owns it now, and so does Helm 3. */
-function proposeLeaving({ snapshot, kind, field, habit }: Dispute): readonly Steps[] {
+function proposeLeaving({ snapshot, field, habit }: Dispute): readonly Steps[] {
   const { applier, policy } = snapshot;
   const { path, managers, live } = field;
-  if (kind === "lost-item" || live === undefined || !applier.decided) return [];
+  if (live === undefined || !applier.decided) return [];
   // A restore's entry holds the field, but nothing behind it keeps the field up to date.
   if (managers.every((owner) => isAnonymous(snapshot, owner))) return [];
   const isFilledIn = isFilledByClusterIfOmitted(snapshot, path, managers) || isAtOrBelow(path, fieldPath("status"));

@@ -4,7 +4,7 @@ export type { AdviceContext } from "./advice.ts";
 export { adviseOnDispute, listAdvisedIntents } from "./advice.ts";
 export { type Consequence, listConsequences } from "./consequences.ts";
 export { summarizeConsequences } from "./consequenceText.ts";
-export { disputeCodes, findDispute, onlyAddsTo } from "./dispute.ts";
+export { findDispute, mayBeDisputed, onlyAddsTo } from "./dispute.ts";
 export type { ApplyOption, Dispute, Intent, LaterEdit, NextApply, Proposal } from "./model.ts";
 export { intents } from "./model.ts";
 export { listProposals } from "./proposals.ts";

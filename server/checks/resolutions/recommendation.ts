@@ -6,7 +6,7 @@
 
 import { equalValues } from "../../../shared/fieldpath/compare.ts";
 import { printPath } from "../../../shared/fieldpath/printPath.ts";
-import { hasChildren, isMap } from "../../../shared/fieldpath/value.ts";
+import { hasChildren, isMap, valueAt } from "../../../shared/fieldpath/value.ts";
 import { findNotationDifferences } from "../../../shared/ownership/compareValues.ts";
 import { hasItemsToKeep } from "../../../shared/ownership/controllers.ts";
 import { isCurrentEntry } from "../../../shared/ownership/fields/leftovers.ts";
@@ -33,6 +33,7 @@ function doesDamage({ snapshot, kind, field }: Dispute, intent: Intent): boolean
 function listDecidedIntents(dispute: Dispute): readonly Intent[] {
   const { snapshot, kind, field, authorship, habit } = dispute;
   if (kind === "lost-item") return ["keep-mine"];
+  if (kind === "changed-key") return [];
   if (kind === "extra") return hasStoppedDeploying(dispute) ? ["take-over"] : [];
   if (findForceObstacle(dispute) !== undefined || advisePlatformOptOut(snapshot, field.managers) !== undefined) return [];
   // Only the user knows whether the new name is meant as a move.
@@ -91,9 +92,12 @@ function holdsOwnItems({ snapshot, field }: Dispute): boolean {
 }
 
 /** Whether the live value fits only this instance of the object: a hash that a controller adds to a selector, or a generated Secret's name. */
-export function isSpecificToLiveObject({ snapshot, field, habit }: Dispute): boolean {
+export function isSpecificToLiveObject({ snapshot, field }: Dispute): boolean {
   if (snapshot.object.kind === "ServiceAccount") return /^\.(?:imagePullS|s)ecrets$/.test(printPath(field.path));
-  return habit === "rewrites" && isMap(field.live);
+  return (
+    isMap(field.live) &&
+    [...field.live.keys()].some((key) => /hash|uid$/.test(key) && valueAt(field.sent, key) !== valueAt(field.live, key))
+  );
 }
 
 /** Whether the former managers are the past of this manifest: no unit of theirs is installed, and none wrote after this deployer. */

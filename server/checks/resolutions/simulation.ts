@@ -100,7 +100,7 @@ function reachesIntent({ kind, field, leftovers }: Dispute, proposal: Proposal, 
   if (proposal.intent === "leave" || proposal.intent === "take-theirs")
     return proposal.resetsOnce === true || theirFields.every(({ path, live }) => hasValue(path, live));
   if (kind === "extra") return leftovers.some(({ path, live }) => !hasValue(path, live));
-  if (kind === "lost-item") return valueAtPath(objectAfter, field.path, applied.kind.type) !== undefined;
+  if (kind === "lost-item" || kind === "changed-key") return valueAtPath(objectAfter, field.path, applied.kind.type) !== undefined;
   // A fight leaves the file's value in place half of the time, and the server stores a zero value as nothing.
   return !hasValue(field.path, field.live) || !isTruthy(field.live) || hasValue(field.path, readSentValue(applied, field.path));
 }

@@ -11,6 +11,7 @@ import { isLiveObjectEffect, simulateCommand } from "../rules/commands/simulateC
 import { planLiveRemoval } from "../rules/retirement/liveRemoval.ts";
 import { planRetirement } from "../rules/retirement/planRetirement.ts";
 import { adviseRetirement } from "../rules/retirement/retirementText.ts";
+import { planKeyRestoration } from "../rules/validity/changedKeys.ts";
 import type { ApplyOption, LiveChange } from "./model.ts";
 
 /** Builds one command per kind of change, since a command is planned against the object as it is now. Undefined if one cannot be built. */
@@ -19,6 +20,7 @@ export function planCommands(snapshot: Snapshot, changes: readonly LiveChange[])
   const paths = changes.flatMap((change) => (change.kind === "forget" ? change.paths : []));
   const leftovers = changes.flatMap((change) => (change.kind === "remove" ? change.leftovers : []));
   const commands: (AdvisedCommand | undefined)[] = [];
+  for (const change of changes) if (change.kind === "restore-key") commands.push(planKeyRestoration(snapshot, change.path));
   if (entries.length > 0) commands.push(adviseRetirement(snapshot, planRetirement(snapshot, entries))?.command);
   if (leftovers.length > 0) commands.push(planLiveRemoval(snapshot, leftovers)?.command);
   if (paths.length > 0) commands.push(buildLastAppliedRemoval(snapshot, ...paths));

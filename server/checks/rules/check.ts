@@ -15,7 +15,7 @@ import { softenFindingForUnknownInputs } from "../../../shared/ownership/unknown
 import { getDecisiveSnapshot } from "../../../shared/ownership/writes/decisiveWrite.ts";
 import { failsDriftCheck, hasCorrectedDrift } from "../../../shared/ownership/writes/driftCorrection.ts";
 import { adviseOnDispute } from "../resolutions/advice.ts";
-import { disputeCodes, findDispute } from "../resolutions/dispute.ts";
+import { findDispute, mayBeDisputed } from "../resolutions/dispute.ts";
 import { findCommandHarm } from "./commands/harm.ts";
 import { applyFails } from "./deployment/applyFails.ts";
 import { findDiagnosticRange } from "./locateFinding.ts";
@@ -127,7 +127,7 @@ function runRules(snapshot: Snapshot, rulesToRun: readonly Rule[] = specificRule
 
 /** A finding about another manager's field takes its advice from its resolutions, unless its rule has given some. */
 function withDisputeAdvice(snapshot: Snapshot, code: string, finding: RuleFinding): RuleFinding {
-  if (finding.advice !== undefined || !disputeCodes.includes(code)) return finding;
+  if (finding.advice !== undefined || !mayBeDisputed({ code })) return finding;
   return {
     ...finding,
     advise() {

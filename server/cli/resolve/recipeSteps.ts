@@ -2,7 +2,7 @@
 
 import { composeCommandLine } from "../../../shared/ownership/text/kubectlCommands.ts";
 import { capitalize, formatCount, formatList, pluralize } from "../../../shared/ownership/words.ts";
-import { disputeCodes } from "../../checks/resolutions/public.ts";
+import { mayBeDisputed } from "../../checks/resolutions/public.ts";
 import { listFindings } from "../../unit/plan/public.ts";
 import type { Plan, Preview, ResolutionRequest } from "../../unit/types/public.ts";
 import type { CheckOptions } from "../arguments.ts";
@@ -34,7 +34,7 @@ export function createCheckRequest(tries: ResolutionRequest["tries"]): Resolutio
 
 /** Whether every disputed field was tried. Which units are tried otherwise depends on their timing, so no report uses those. */
 export function areAllDisputesTried(plans: readonly Plan[]): boolean {
-  return listFindings(plans).filter(({ code }) => disputeCodes.includes(code)).length <= maxTriedDisputes;
+  return listFindings(plans).filter(mayBeDisputed).length <= maxTriedDisputes;
 }
 
 /** Empty unless a conflict with another manager fails an apply. `resolveCommand` is undefined if the inputs cannot be repeated. */
@@ -42,7 +42,7 @@ export function printRecipeSteps({ plans, getFileName }: PlanRun, resolveCommand
   const errors = listFindings(plans).filter(({ severity }) => severity === "error");
   const fields = listDisputedFields(plans).filter(({ finding }) => finding.severity === "error");
   const isTried = areAllDisputesTried(plans);
-  const conflictCount = isTried ? fields.length : errors.filter(({ code }) => disputeCodes.includes(code)).length;
+  const conflictCount = isTried ? fields.length : errors.filter(mayBeDisputed).length;
   if (conflictCount === 0) return "";
   const otherErrorCount = errors.length - conflictCount;
   const steps = [

@@ -6,7 +6,7 @@ import { printPath } from "../../../shared/fieldpath/printPath.ts";
 import { couldBeManifest } from "../../../shared/manifest/couldBeManifest.ts";
 import { isLockedByGitCrypt } from "../../../shared/manifest/gitCrypt.ts";
 import { parseDocument } from "../../../shared/manifest/parseDocument.ts";
-import { disputeCodes } from "../../checks/resolutions/public.ts";
+import { mayBeDisputed } from "../../checks/resolutions/public.ts";
 import { buildFails } from "../../checks/rules/public.ts";
 import type { Cluster } from "../../io/cluster/ports.ts";
 import { isWithin, readTextFile, type WorkspaceFiles } from "../../io/files/public.ts";
@@ -119,7 +119,7 @@ async function renderAndPlan(planner: Planner, selection: UnitSelection, options
     const isAtKind = createKindFindingTest(renderedUnit, options);
     const isLocated = (finding: PlanFinding): boolean => unchangedPaths.has(finding.file) || isAtKind(finding);
     const findings = listFindings([untracedPlan]);
-    const needsTrials = resolutions !== undefined && findings.some(({ code }) => disputeCodes.includes(code));
+    const needsTrials = resolutions !== undefined && findings.some(mayBeDisputed);
     if (!untracedPlan.links?.isOpen && findings.every(isLocated))
       return onDryRun || needsTrials ? planRenderedUnit(renderedUnit, options) : untracedPlan;
     const tracedUnit = await render("fields");

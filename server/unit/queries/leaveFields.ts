@@ -86,7 +86,7 @@ export function listFindingsWithSnapshots(
 
 export function findLeavableField(snapshot: Snapshot, finding: Pick<Finding, "code" | "path">): LeavableField | undefined {
   const dispute = findDispute(snapshot, finding);
-  if (dispute === undefined || dispute.kind === "extra" || dispute.kind === "lost-item") return undefined;
+  if (dispute === undefined || (dispute.kind !== "conflict" && dispute.kind !== "overwrite")) return undefined;
   const { habit, field: conflict } = dispute;
   if (habit !== "rewrites" && habit !== "controller" && habit !== "unknown") return undefined;
   if (hasItemsToKeep(snapshot, conflict.path) && listProposals(dispute, "leave").length === 0) return undefined;

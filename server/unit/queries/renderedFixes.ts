@@ -12,7 +12,7 @@ import { findUnsettledField, type UnsettledField } from "../../../shared/ownersh
 import type { Finding } from "../../../shared/ownership/finding.ts";
 import type { Snapshot } from "../../../shared/ownership/snapshot.ts";
 import { resolutionFixIds } from "../../checks/fixes/public.ts";
-import { disputeCodes } from "../../checks/resolutions/public.ts";
+import { mayBeDisputed } from "../../checks/resolutions/public.ts";
 import { hasSameElements } from "../../io/caching/graph.ts";
 import { getObjectId } from "../../repository/deployers/public.ts";
 import type { Rendering } from "../../repository/render/public.ts";
@@ -65,7 +65,7 @@ export async function addRenderedFixesToObjects(scope: FixScope, objects: readon
   const completeMenu = createMenuCompleter(scope);
 
   async function completeFinding(finding: ObjectFinding<PlanFinding>): Promise<ObjectFinding<PlanFinding>> {
-    if (finding.fixes === undefined || !(disputeCodes.includes(finding.code) || finding.severity === "warning")) return finding;
+    if (finding.fixes === undefined || !(mayBeDisputed(finding) || finding.severity === "warning")) return finding;
     const object = listObjects(context.analysis, file).find(({ summary }) => getObjectId(summary.key) === getObjectId(finding.object));
     const snapshot = object && context.analysis.getSnapshot(object);
     if (snapshot === undefined) return finding;

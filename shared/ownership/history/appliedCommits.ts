@@ -137,6 +137,8 @@ function mayRecordWrite(snapshot: Snapshot, next: Commit, previous: Commit, writ
 function isFirstAppliedVersion(search: Search, commit: Commit, write: LastWrite): boolean {
   const { snapshot, history, unreadOrigins } = search;
   if (write.by === "former" || !isFirstCommit(history, commit)) return false;
+  // A repository that was imported or squashed long after the write may start with edits that were never applied.
+  if (getCreationTime(commit) - write.latest > maxCommitDelayMs) return false;
   // An apply that owns every field may also be the one that created the object, before anybody wrote this file.
   const hasOtherApplier = snapshot.live.state === "live" && snapshot.live.live.managedFields.some(({ operation }) => operation === "Apply");
   if (write.by === "vanished" && hasOtherApplier && commit.committedAt > write.earliest) return false;

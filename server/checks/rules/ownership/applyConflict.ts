@@ -92,8 +92,9 @@ export function describeConflict(
   }
   const { lacks, addedNames, removedNames, changeDescriptions, isProven } = itemDiff;
   const { changedBy, hasOwnEdit } = findAuthorship(snapshot, conflict);
-  const liveOnlyFields = hasOwnEdit ? undefined : listLiveOnlyFields(conflict);
-  if (liveOnlyFields !== undefined && isList(live)) return `${ownerNames} only added ${formatList(liveOnlyFields)} to your ${fieldName}`;
+  const droppedFieldPhrases = describeDroppedItemFields(snapshot, path, itemDiff);
+  if (!hasOwnEdit && droppedFieldPhrases.length > 0 && listLiveOnlyFields(conflict) !== undefined)
+    return `${ownerNames} only added fields to your ${fieldName}: the file ${formatList(droppedFieldPhrases)}`;
   // An item that only the file has is the file's addition only if the user made one.
   if (addedNames.length > 0 && lacks.length + removedNames.length + changeDescriptions.length === 0 && !hasOwnEdit) {
     const items = describeItemsOrKeys(itemDiff, addedNames);
@@ -106,7 +107,7 @@ export function describeConflict(
     ...(removedNames.length > 0 ? [`removes ${describeItemsOrKeys(itemDiff, removedNames)}`] : []),
     ...(addedNames.length > 0 ? [`adds ${describeItemsOrKeys(itemDiff, addedNames)}`] : []),
     ...(changeDescriptions.length > 0 ? [`changes ${describeItemsOrKeys(itemDiff, changeDescriptions)}`] : []),
-    ...describeDroppedItemFields(snapshot, path, itemDiff),
+    ...droppedFieldPhrases,
   ];
   const summary =
     lacks.length === 0 || !isProven

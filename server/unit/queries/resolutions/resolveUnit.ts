@@ -13,10 +13,10 @@ import { findUnknownInputAffecting } from "../../../../shared/ownership/unknownI
 import type { Dispute, Intent, SimulationFailure } from "../../../checks/resolutions/public.ts";
 import {
   adviseOnDispute,
-  disputeCodes,
   intents,
   listAdvisedIntents,
   listProposals,
+  mayBeDisputed,
   orderIntents,
   recommendIntent,
 } from "../../../checks/resolutions/public.ts";
@@ -38,7 +38,7 @@ export interface ResolvedUnit {
 
 export async function resolveUnit(unitId: string, scopes: readonly PlannedScope[], request: ResolutionRequest): Promise<ResolvedUnit> {
   const findings = scopes.flatMap(({ objects }) => objects.flatMap((object) => object.findings));
-  const disputeCount = findings.filter(({ code }) => disputeCodes.includes(code)).length;
+  const disputeCount = findings.filter(mayBeDisputed).length;
   if (disputeCount === 0 || request.admits?.(unitId, disputeCount) === false) return { complete: (object) => object, recipe: undefined };
   const objects = listUnitObjects(scopes);
   const completedFindings = new Map<PlanFinding, ObjectFinding<PlanFinding>>();
@@ -126,7 +126,7 @@ function describeDispute({
 }: Dispute): Omit<DisputeReport, "resolutions" | "failures" | "chosen"> {
   const { path, live = null, sent = null, managers } = field;
   const showsValues =
-    kind !== "extra" && kind !== "lost-item" && !isCollection(live) && !isCollection(sent) && !isInjectedValue(snapshot, field);
+    (kind === "conflict" || kind === "overwrite") && !isCollection(live) && !isCollection(sent) && !isInjectedValue(snapshot, field);
   const name = formatFieldPaths(kind === "extra" ? leftovers : [field]);
   // A controller's value moves all the time, and a random one with each rendering.
   const stableValues = [habit === "rewrites" ? null : live, findUnknownInputAffecting(snapshot, path) === undefined ? sent : null];

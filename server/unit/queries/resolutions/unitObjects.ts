@@ -3,7 +3,7 @@
 import type { Snapshot } from "../../../../shared/ownership/snapshot.ts";
 import { isSimulated } from "../../../../shared/ownership/snapshot.ts";
 import type { Dispute, Proposal } from "../../../checks/resolutions/public.ts";
-import { disputeCodes, findDispute } from "../../../checks/resolutions/public.ts";
+import { findDispute, mayBeDisputed } from "../../../checks/resolutions/public.ts";
 import { getObjectId } from "../../../repository/deployers/public.ts";
 import { listObjects } from "../../analysis/fileObjects.ts";
 import type { LocatedObject } from "../../openFiles/openFile.ts";
@@ -52,7 +52,7 @@ export function getSnapshot({ scope, located }: UnitObject): Snapshot | undefine
 }
 
 export function listDisputes(object: UnitObject): readonly UnitDispute[] {
-  const findings = object.planned.findings.filter(({ code }) => disputeCodes.includes(code));
+  const findings = object.planned.findings.filter(mayBeDisputed);
   const snapshot = findings.length === 0 ? undefined : getSnapshot(object);
   // The managedFields of a simulated base are not those of any cluster.
   if (snapshot === undefined || isSimulated(snapshot.live)) return [];

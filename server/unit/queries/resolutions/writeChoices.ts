@@ -3,16 +3,12 @@
  * Invariant: an edit of a rendered unit counts only once rendering has shown that it does what the proposal says.
  */
 
-import type { FieldPath } from "../../../../shared/fieldpath/pathElement.ts";
 import { applyEdits } from "../../../../shared/manifest/applyEdits.ts";
-import { dropFields } from "../../../../shared/manifest/dropFields.ts";
-import type { TextEdit } from "../../../../shared/manifest/model.ts";
 import { shiftEdits } from "../../../../shared/manifest/model.ts";
-import type { Snapshot } from "../../../../shared/ownership/snapshot.ts";
 import { formatFieldPaths } from "../../../../shared/ownership/text/groupByAncestor.ts";
 import { formatShortFieldPath } from "../../../../shared/ownership/words.ts";
 import { valueAtPath } from "../../../../shared/typed/atPath.ts";
-import { buildLiveValueEdits, toWrittenPath } from "../../../checks/fixes/public.ts";
+import { buildLiveValueEdits } from "../../../checks/fixes/public.ts";
 import type { Proposal, SimulationFailure } from "../../../checks/resolutions/public.ts";
 import type { UnitBuild } from "../../builds/fileUnits.ts";
 import { keepLiveValues } from "../../builds/fixes/keep/keepLiveValues.ts";
@@ -78,25 +74,18 @@ function editPlainFile(choice: Choice, texts: TextsByPath): TextChange | Simulat
   const { context, file } = object.scope;
   const path = getPlanFileName(file);
   const textBefore = texts.get(path) ?? file.text;
-  const editors = proposal.writes?.map(
-    ({ path: valuePath, value }) =>
-      (snapshot: Snapshot) =>
-        buildLiveValueEdits(snapshot, { path: valuePath, live: value }),
-  ) ?? [(snapshot: Snapshot) => buildRemovalEdits(snapshot, dispute.field.path)];
+  const changes = proposal.writes?.map((write) => ({ path: write.path, live: write.value })) ?? [
+    { path: dispute.field.path, live: undefined },
+  ];
   let text = textBefore;
-  for (const buildEdits of editors) {
+  for (const change of changes) {
     const edited = simulateEditedFile(context.analysis, file, text)(object.located);
-    const edits = edited && buildEdits(edited.snapshot);
+    const edits = edited && buildLiveValueEdits(edited.snapshot, change);
     if (edited === undefined || edits === undefined)
       return { failure: "its place in the file cannot be edited safely, as with a YAML anchor" };
     text = applyEdits(text, shiftEdits(edits, edited.documentStart));
   }
   return { proposal, editText: describeEdit(choice), texts: new Map([[path, text]]), textsBefore: new Map([[path, textBefore]]) };
-}
-
-function buildRemovalEdits(snapshot: Snapshot, path: FieldPath): readonly TextEdit[] | undefined {
-  const { edits, refused } = dropFields(snapshot.object, [toWrittenPath(snapshot, path)], snapshot.kind.type);
-  return refused.length === 0 ? edits : undefined;
 }
 
 async function writeByRendering(choice: Choice, build: UnitBuild, earlierTexts: TextsByPath): Promise<TextChange | SimulationFailure> {
