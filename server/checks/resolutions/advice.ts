@@ -49,8 +49,12 @@ export function adviseOnDispute(dispute: Dispute, context: AdviceContext = {}): 
   const obstacles = [...(speech.isRecommended ? [] : describeObstacles(speech, intents)), ...mentionOwnOldEntry(dispute)];
   const describeChoices = (namesForceOption: boolean): readonly Advice[] =>
     proposals.map((proposal) => describeProposal({ ...speech, namesForceOption }, proposal));
-  const joinSentences = (selected: readonly Advice[]): string =>
-    [...selected.flatMap(({ advice }) => advice ?? []), ...obstacles].join(". ");
+  // If force is all that is left, the reason for that comes first, so that it does not read like a recommendation.
+  const isForceOnly = !speech.isRecommended && intents.every((intent) => intent === "keep-mine");
+  const joinSentences = (selected: readonly Advice[]): string => {
+    const sentences = selected.flatMap(({ advice }) => advice ?? []);
+    return (isForceOnly ? [...obstacles, ...sentences] : [...sentences, ...obstacles]).join(". ");
+  };
   const choices = describeChoices(true);
   return {
     advice: joinSentences(choices) || describeDoingNothing(dispute),

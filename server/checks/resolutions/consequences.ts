@@ -3,11 +3,23 @@
  * Invariant: `categories.ts` only ranks the differences, so one of no known category is listed too.
  */
 
+import { lastAppliedPath } from "../../../shared/apply/lastApplied.ts";
 import { equalValues } from "../../../shared/fieldpath/compare.ts";
+import { parseJson } from "../../../shared/fieldpath/json.ts";
 import type { FieldPath } from "../../../shared/fieldpath/pathElement.ts";
-import { equalPaths, fieldPath, isAtOrBelow, serializePathElement } from "../../../shared/fieldpath/pathElement.ts";
+import { equalPaths, field, fieldPath, isAtOrBelow, serializePathElement } from "../../../shared/fieldpath/pathElement.ts";
 import type { Value } from "../../../shared/fieldpath/value.ts";
-import { asMap, hasChildren, isCollection, isList, mapValues, valueAt, withEntry } from "../../../shared/fieldpath/value.ts";
+import {
+  asMap,
+  hasChildren,
+  isCollection,
+  isList,
+  isTruthy,
+  mapValues,
+  stringAt,
+  valueAt,
+  withEntry,
+} from "../../../shared/fieldpath/value.ts";
 import type { Range } from "../../../shared/manifest/model.ts";
 import { findNotationDifferences } from "../../../shared/ownership/compareValues.ts";
 import { podTemplatePath, rollsOutTemplateChanges } from "../../../shared/ownership/fields/changedFields.ts";
@@ -19,7 +31,7 @@ import { formatCount } from "../../../shared/ownership/words.ts";
 import { isBuiltInKind } from "../../../shared/schema/bundled.ts";
 import type { SchemaType } from "../../../shared/schema/model.ts";
 import type { MapFieldOrListItem } from "../../../shared/typed/atPath.ts";
-import { listValueChildren, valueAtPath } from "../../../shared/typed/atPath.ts";
+import { listValueChildren, typeAtPath, valueAtPath } from "../../../shared/typed/atPath.ts";
 import { deletesClaims, readReplicas } from "../rules/advice/dataLoss.ts";
 import type { ConsequenceCategory } from "./categories.ts";
 import { categorizeField, compareByCategory, destroysValue } from "./categories.ts";
@@ -50,6 +62,7 @@ export function listConsequences(snapshot: Snapshot, objectAfter: Value): readon
   const effects = [
     ...findDeletedClaims(liveObject, objectAfter),
     ...findRestart(objectAfter, changes),
+    ...findAllocatedNodePorts(snapshot, liveObject, objectAfter),
     ...findTemplateGenerationChange(snapshot, liveObject, changes),
   ];
   return [...effects, ...changes].sort(compareByCategory);
@@ -69,6 +82,9 @@ function isStored(snapshot: Snapshot, { path, before, after }: DifferingField): 
   // The server keeps that count itself, whatever an apply sends.
   if (equalPaths(path, templateGenerationPath)) return false;
   if (!isBuiltInKind(snapshot.object) && !isAtOrBelow(path, fieldPath("metadata"))) return true;
+  // A Secret's annotation is printed again when it is masked, so only its content can be compared.
+  if (equalPaths(path, lastAppliedPath) && typeof before === "string" && typeof after === "string")
+    return !equalValues(parseJson(before).value ?? before, parseJson(after).value ?? after);
   if (before === undefined || after === undefined) return !(isEmpty(before) && isEmpty(after));
   return findNotationDifferences(snapshot, path, before, after) === undefined;
 }
@@ -98,6 +114,22 @@ function listReorderedLists({ path, before, after }: DifferingField, type: Schem
 function findRestart(objectAfter: Value, changes: readonly Consequence[]): readonly Consequence[] {
   if (!rollsOutTemplateChanges(objectAfter) || !changes.some(({ path }) => isAtOrBelow(path, podTemplatePath))) return [];
   return [{ category: "restart", path: podTemplatePath, text: "restarts the pods" }];
+}
+
+/** The API server chooses a node port for each port that lacks one, if the Service's type needs them. */
+function findAllocatedNodePorts({ object, kind }: Snapshot, liveObject: Value, objectAfter: Value): readonly Consequence[] {
+  const spec = valueAt(objectAfter, "spec");
+  const type = stringAt(spec, "type");
+  const needsNodePorts = type === "NodePort" || (type === "LoadBalancer" && valueAt(spec, "allocateLoadBalancerNodePorts") !== false);
+  if (object.kind !== "Service" || !needsNodePorts) return [];
+  const portsPath = fieldPath("spec", "ports");
+  return listValueChildren(valueAt(spec, "ports"), typeAtPath(kind.type, portsPath)).flatMap(
+    ({ element, value }): Consequence | readonly [] => {
+      const path = [...portsPath, element, field("nodePort")];
+      if (isTruthy(valueAt(value, "nodePort")) || valueAtPath(liveObject, path, kind.type) !== undefined) return [];
+      return { category: "traffic", path, change: { before: undefined, after: undefined }, text: `allocates ${nameField(path)}` };
+    },
+  );
 }
 
 const templateGenerationPath = fieldPath("metadata", "annotations", "deprecated.daemonset.template.generation");

@@ -76,7 +76,9 @@ export function orderIntents(dispute: Dispute): readonly Intent[] {
     return habit === "hand" ? ["take-theirs", "keep-mine", "leave"] : ["take-over", "keep-mine", "take-theirs", "leave"];
   if (findFormerManagerName(dispute) !== undefined) return ["keep-mine", "take-over", "merge", "take-theirs", "leave"];
   if (habit === "former") return ["take-over", "keep-mine", "merge", "take-theirs", "leave"];
-  if (habit === "rewrites" || (habit === "controller" && !authorship.hasOwnEdit)) return ["merge", "leave", "take-theirs", "keep-mine"];
+  if (habit === "rewrites") return ["merge", "leave", "take-theirs", "keep-mine"];
+  // A controller's single value may be out of date soon, so copying it comes last.
+  if (habit === "controller" && !authorship.hasOwnEdit && !hasChildren(dispute.field.sent)) return ["leave", "keep-mine", "take-theirs"];
   if (authorship.hasOwnEdit || habit === "hand") return ["merge", "keep-mine", "take-theirs", "leave"];
   return ["merge", "take-theirs", "leave", "keep-mine"];
 }

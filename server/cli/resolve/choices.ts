@@ -27,6 +27,10 @@ export function listDisputedFields(plans: readonly Plan[]): readonly DisputedFie
   );
 }
 
+export function failsApply({ finding, dispute }: DisputedField): boolean {
+  return dispute.kind === "conflict" || finding.severity === "error";
+}
+
 /** Such as `Deployment/shop/web:.spec.replicas`. */
 export function identifyField({ object, path }: NamedFinding): string {
   return `${listObjectNames(object)[0]}:${printPath(path)}`;

@@ -16,7 +16,7 @@ import type { PlanRun } from "../model.ts";
 import { sanitizeLine } from "../printable.ts";
 import { printFileRewrite } from "../rewrites.ts";
 import type { DisputedField } from "./choices.ts";
-import { listDisputedFields, namesField } from "./choices.ts";
+import { failsApply, listDisputedFields, namesField } from "./choices.ts";
 import { toJsonPreview, toJsonResolution } from "./resolutionJson.ts";
 import { describeDisputedField, labelIntent, summarizeEffects } from "./resolutionText.ts";
 
@@ -68,7 +68,7 @@ export function combineResult({ plans, getFileName, isComplete }: PlanRun): Comb
 }
 
 function withoutEarlyOptions(recipe: Preview, plan: Plan, openFields: readonly DisputedField[]): Preview {
-  return openFields.some((field) => field.plan === plan && field.dispute.kind === "conflict") ? { ...recipe, options: [] } : recipe;
+  return openFields.some((field) => field.plan === plan && failsApply(field)) ? { ...recipe, options: [] } : recipe;
 }
 
 /** Changes if the files or the live objects have changed in a way that bears on the choices or on what was shown of them. */

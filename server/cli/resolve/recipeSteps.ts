@@ -66,10 +66,7 @@ function listSteps(fields: readonly DisputedField[], getFileName: PlanRun["getFi
   const choices = openFields.filter(({ dispute }) => dispute.resolutions.length > 0);
   const stuckFields = openFields.filter((field) => !choices.includes(field));
   const nameFields = (selected: readonly DisputedField[]): string =>
-    formatList(
-      selected.map(({ dispute }) => dispute.subject),
-      4,
-    );
+    formatList([...new Set(selected.map(({ dispute }) => dispute.subject))], 4);
   const editTexts = [...new Set(recipes.flatMap((recipe) => recipe.editTexts))];
   const fileNames = [...new Set(recipes.flatMap(({ files }) => files.map(({ path }) => getFileName(path))))];
   const purposes = [...new Set(recipes.flatMap(({ commands }) => commands.map(({ purpose }) => purpose)))];

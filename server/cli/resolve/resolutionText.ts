@@ -55,7 +55,7 @@ export function describeDisputedField(
       `  ${label(resolution, index)} ${composeResolutionTitle(resolution)}${resolution.isRecommended ? " (recommended)" : ""}`,
       ...listRemarks(finding, resolution).map((remark) => `      ${remark}`),
     ]),
-    ...(resolutions.length > 1 ? [] : [...failures].map(([intent, reason]) => `  ${labelsByIntent[intent]} is not possible: ${reason}`)),
+    ...[...failures].map(([intent, reason]) => `  Not possible: ${intent}, since ${reason}`),
   ];
 }
 
@@ -65,15 +65,15 @@ const remarksByNextApply: Readonly<Record<NextApply, string | undefined>> = {
   contested: "comes up again at their next write",
 };
 
-/** What a resolution does to its own field, and what it destroys anywhere. The rest depends on the other choices, and is shown with them. */
-function listRemarks(finding: ObjectFinding<PlanFinding>, { intent, effects, nextApply, laterEdit }: Resolution): readonly string[] {
+/** What a resolution does to its own field, or with a command to its object, and what it destroys anywhere. The rest depends on the other choices, and is shown with them. */
+function listRemarks(finding: ObjectFinding<PlanFinding>, { commands, effects, nextApply, laterEdit }: Resolution): readonly string[] {
   const paths = finding.fields ?? [finding.path];
   const texts = effects.flatMap(({ object, consequences }) => {
     const isOwnObject = object.kind === finding.object.kind && object.name === finding.object.name;
     const isShown = ({ path, category, isDestructive }: Consequence): boolean =>
       isDestructive === true ||
       (isOwnObject &&
-        (intent === "take-over" ? category !== "bookkeeping" : category !== "restart" && paths.some((own) => pathsOverlap(own, path))));
+        (commands.length > 0 ? category !== "bookkeeping" : category !== "restart" && paths.some((own) => pathsOverlap(own, path))));
     return consequences.filter(isShown).map(({ text }) => (isOwnObject ? text : `${text} (${formatObjectKey(object)})`));
   });
   const remarks = [remarksByNextApply[nextApply], laterEdit === "ignored" ? "your later edits of it are not applied" : undefined];

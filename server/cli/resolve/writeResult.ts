@@ -9,6 +9,7 @@ import type { Preview } from "../../unit/types/public.ts";
 import type { CliEnvironment, PlanRun } from "../model.ts";
 import { sanitizeLine } from "../printable.ts";
 import { writeRewrites } from "../rewrites.ts";
+import { failsApply } from "./choices.ts";
 import type { CombinedResult } from "./combinedResult.ts";
 import { combineResult, takeFingerprint } from "./combinedResult.ts";
 import { describeOptionStep } from "./resolutionText.ts";
@@ -94,6 +95,6 @@ function listRemainingSteps(
       line === undefined ? `To ${command.purpose}, run the command that --write prints` : `To ${command.purpose}, run${place}: ${line}`,
     );
   }
-  if (openFields.some(({ dispute }) => dispute.kind === "conflict")) return steps;
+  if (openFields.some(failsApply)) return steps;
   return [...steps, capitalize(preview.options.map(describeOptionStep).join(", and ") || "apply as usual")];
 }

@@ -6,14 +6,20 @@ import { createRemovalPatch, type FieldHandover, type FieldOfObject, toPatchTarg
 /** An ignore rule alone is not enough for a HelmRelease, because an upgrade applies the field all the same. */
 export function handOverFromHelmRelease(helmRelease: Value, field: FieldOfObject): FieldHandover {
   const postRenderer = new Map([["kustomize", new Map([["patches", [createRemovalPatch(field)]]])]]);
-  const ignoreRule = fromPlainJson({ paths: [toJsonPointer(field.keys)], target: toPatchTarget(field.object) });
   const detectsDrift = ["enabled", "warn"].includes(stringAt(helmRelease, "spec", "driftDetection", "mode") ?? "");
   return {
     patch: { name: "a post-renderer", additions: [{ keys: ["spec", "postRenderers"], item: postRenderer }] },
-    withRemoval: detectsDrift ? [{ keys: ["spec", "driftDetection", "ignore"], item: ignoreRule }] : [],
+    withRemoval: detectsDrift ? [{ keys: ["spec", "driftDetection", "ignore"], item: createIgnoreRule(field) }] : [],
   };
 }
 
 export function handOverFromKustomization(_kustomization: Value, field: FieldOfObject): FieldHandover {
-  return { patch: { name: "a patch", additions: [{ keys: ["spec", "patches"], item: createRemovalPatch(field) }] } };
+  return {
+    patch: { name: "a patch", additions: [{ keys: ["spec", "patches"], item: createRemovalPatch(field) }] },
+    ignore: [{ keys: ["spec", "ignore"], item: createIgnoreRule(field) }],
+  };
+}
+
+function createIgnoreRule({ keys, object }: FieldOfObject): Value {
+  return fromPlainJson({ paths: [toJsonPointer(keys)], target: toPatchTarget(object) });
 }

@@ -1,7 +1,7 @@
 /**
  * Gives the findings of one apply their resolutions, and combines the chosen ones into its recipe.
  * Invariants: a resolution that fails its trial is not listed, and the advice no longer states it. One that destroys another manager's
- * data, or changes units that were not simulated, is not recommended.
+ * data, or whose edit changes more than its field, is not recommended.
  */
 
 import { printJson } from "../../../../shared/fieldpath/json.ts";
@@ -102,7 +102,7 @@ async function tryIntent(objects: readonly UnitObject[], target: UnitDispute, in
 }
 
 function isSafeToRecommend(result: PassedProposal | undefined): boolean {
-  if (result === undefined || result.trial.destroysOthersData || result.choice.isShared) return false;
+  if (result === undefined || result.trial.destroysOthersData || result.choice.hasSideEffects) return false;
   // The evidence shows that the old deployer is gone, and not that what it left is unwanted.
   const consequences =
     result.choice.proposal.intent === "take-over" ? result.trial.preview.effects.flatMap((effect) => effect.consequences) : [];

@@ -133,13 +133,14 @@ function tryObject(
   }
   const applied = setConflictsAside(prepared);
   if (choices.length === 0 && causesNewFailure(snapshot, applied)) return { failure: `the apply of ${formatObjectKey(key)} would fail` };
-  const objectAfter = predictResolvedState(applied)?.object;
+  const { verdict } = getFinalApplyOutcome(prepared);
+  const objectAfter = verdict === "refused" && choices.length === 0 ? undefined : predictResolvedState(applied)?.object;
   const consequences = objectAfter === undefined ? [] : listConsequences(snapshot, objectAfter);
   return {
     choices: triedChoices,
     commands,
     effects: { object: key, consequences },
-    isAccepted: openPaths.length === 0 && ["unchanged", "changes", "creates"].includes(getFinalApplyOutcome(prepared).verdict),
+    isAccepted: openPaths.length === 0 && ["unchanged", "changes", "creates"].includes(verdict),
     destroysOthersData: consequences.some(({ isDestructive, path }) => isDestructive && isHeldByOthers(snapshot, path)),
   };
 }

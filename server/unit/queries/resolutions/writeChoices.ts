@@ -6,12 +6,12 @@
 import { applyEdits } from "../../../../shared/manifest/applyEdits.ts";
 import { shiftEdits } from "../../../../shared/manifest/model.ts";
 import { formatFieldPaths } from "../../../../shared/ownership/text/groupByAncestor.ts";
-import { formatShortFieldPath } from "../../../../shared/ownership/words.ts";
+import { formatList, formatShortFieldPath } from "../../../../shared/ownership/words.ts";
 import { valueAtPath } from "../../../../shared/typed/atPath.ts";
 import { buildLiveValueEdits } from "../../../checks/fixes/public.ts";
 import type { Proposal, SimulationFailure } from "../../../checks/resolutions/public.ts";
 import type { UnitBuild } from "../../builds/fileUnits.ts";
-import { keepLiveValues } from "../../builds/fixes/keep/keepLiveValues.ts";
+import { isDerivedField, keepLiveValues } from "../../builds/fixes/keep/keepLiveValues.ts";
 import type { TextsByPath } from "../../builds/fixes/leave/candidate.ts";
 import { leaveFieldToOwner } from "../../builds/fixes/leave/leaveField.ts";
 import type { OpenFile } from "../../openFiles/openFile.ts";
@@ -33,8 +33,8 @@ export interface WrittenChoice extends Choice {
   readonly editText?: string;
   /** The edit that leaves the field, as an instruction, if rendering has found it. */
   readonly instruction?: string;
-  /** Set if the edit changes other units too, whose objects are not simulated. */
-  readonly isShared?: true;
+  /** Set if the edit also changes other units, which are not simulated, or other fields, which may hold an edit of the user's. */
+  readonly hasSideEffects?: true;
 }
 
 interface TextChange extends Omit<WrittenChoice, keyof UnitDispute> {
@@ -100,7 +100,11 @@ async function writeByRendering(choice: Choice, build: UnitBuild, earlierTexts: 
   const fileAt = (path: string, text: string): OpenFile => findSourceFile(context, path, text);
   const { results, texts, textsBefore } = await keepLiveValues({ analysis: context.analysis, build, fileAt, earlierTexts }, targets);
   const refusal = results.find((result) => "reason" in result);
-  return refusal === undefined ? { proposal, editText: describeEdit(choice), texts, textsBefore } : { failure: refusal.reason };
+  if (refusal !== undefined) return { failure: refusal.reason };
+  const sideEffects = results.flatMap((result) => ("reason" in result ? [] : result.sideEffects)).filter((name) => !isDerivedField(name));
+  if (sideEffects.length === 0) return { proposal, editText: describeEdit(choice), texts, textsBefore };
+  const editText = `${describeEdit(choice)} (the edit also changes ${formatList(sideEffects)})`;
+  return { proposal, editText, hasSideEffects: true, texts, textsBefore };
 }
 
 async function leaveByRendering(choice: Choice, earlierTexts: TextsByPath): Promise<TextChange | SimulationFailure> {
@@ -117,7 +121,7 @@ async function leaveByRendering(choice: Choice, earlierTexts: TextsByPath): Prom
     proposal: written,
     editText: `leave ${formatShortFieldPath(field.path)} out: ${fullInstruction}`,
     instruction: fullInstruction,
-    ...(otherUnitNames.length > 0 && { isShared: true }),
+    ...(otherUnitNames.length > 0 && { hasSideEffects: true }),
     texts,
     textsBefore,
   };

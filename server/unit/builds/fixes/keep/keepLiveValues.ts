@@ -156,7 +156,7 @@ async function searchEdit(
     const editedObject = findCounterpart(build, objectIndex, edited)?.value;
     if (hasNewProblem(unit, edited) || editedObject === undefined || !hasWantedValue(change, editedObject)) continue;
     const sideEffects = await listSideEffects(scope, change, texts, { ...candidate, edited });
-    const unexpectedEffects = candidate.isGuess ? sideEffects.filter((name) => !/checksum|hash/i.test(name)) : [];
+    const unexpectedEffects = candidate.isGuess ? sideEffects.filter((name) => !isDerivedField(name)) : [];
     if (unexpectedEffects.length > 0) {
       reason ??= `the ${unit.release === undefined ? "line" : "chart value"} that sets it also changes ${formatList(unexpectedEffects)}`;
       continue;
@@ -313,4 +313,9 @@ function describeMissingEdit({ release }: RenderedUnit, { chartEntry, sources }:
     return `no edit of the kustomization was found that ${verb} it. Add a patch yourself`;
   const places = sources.get("")?.isDeclaration ? "a --set flag or a post-renderer" : "the template, a --set flag or a post-renderer";
   return `no chart value in your files was found that ${verb} it. Change ${places} yourself`;
+}
+
+/** Whether a side effect is only a digest of other content, such as the checksum that restarts pods. */
+export function isDerivedField(name: string): boolean {
+  return /checksum|hash/i.test(name);
 }
