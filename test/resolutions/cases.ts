@@ -1,10 +1,10 @@
 /** Shrinks failing histories, and keeps them in folders that can be replayed. */
-import { readFileSync } from "node:fs";
+import { readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
+import { writeFiles } from "../controllers/folders.ts";
 import { listSmallerHistories } from "./generate/history.ts";
 import type { History } from "./model.ts";
 import type { PlayedFailure, PlayedHistory } from "./play/history.ts";
-import { replaceFolder } from "./play/site.ts";
 import { describeCase } from "./report.ts";
 
 /** What stays the same while a history shrinks: the kind of failure, and the start of its text without numbers and values. */
@@ -28,7 +28,8 @@ export async function shrink(
 export function writeCase(folder: string, played: PlayedHistory): void {
   const { history, evidence } = played;
   const printJson = (value: unknown): string => `${JSON.stringify(value ?? null, undefined, 2)}\n`;
-  replaceFolder(folder, {
+  rmSync(folder, { recursive: true, force: true });
+  writeFiles(folder, {
     "history.json": printJson(history),
     "failures.txt": `${describeCase(played, Number.POSITIVE_INFINITY)}\n`,
     ...(evidence && {

@@ -85,6 +85,11 @@ export async function playLaterEdits(site: Site, { choices }: Trial, next: NextA
     const hasRewritten = hasWrittenTo(choice.field, next.activeWriters, id);
     const isExplained =
       nextApply !== "holds" && (hasRewritten ? outcome === "conflicts" : outcome === "arrives" && laterEdit === "conflicts");
+    // A resolution speaks for itself alone, and another field's take-over may retire the manager that it would conflict with.
+    const isRetired = choices.some(
+      (other) => other !== choice && other.resolution.intent === "take-over" && isSameObject(other.field.object, choice.field.object),
+    );
+    if (isRetired && outcome === "arrives" && laterEdit === "conflicts") continue;
     if (laterEdit === "notInFile") {
       if (isInFile) failures.push({ kind: "later-edit-mispredicted", text: `${text}: the field is still rendered`, choice });
       else if (outcome === "ignored" && !(await isReportedByCheck(site, choice.field.object, path)))

@@ -10,7 +10,7 @@ import { type Contents, printSources } from "../generate/sources.ts";
 import { versions } from "../generate/subjects.ts";
 import type { History } from "../model.ts";
 import { overwriteObject, readLiveObjects, readObjects } from "./objects.ts";
-import { commit, declarationFile, readFolder, readHead, replaceFolder, type Site, type Stage } from "./site.ts";
+import { commit, declarationFile, readFolder, readHead, restoreFolder, type Site, type Stage } from "./site.ts";
 import { deployFormerly, write, writeStatuses } from "./writers.ts";
 
 /** A site, and its state when the user asks. */
@@ -122,7 +122,7 @@ export async function restore({ site, files, objects, records }: Present): Promi
   );
   const currentVersions = new Set(current.map(({ metadata }) => metadata.resourceVersion));
   const changed = saved.filter(({ metadata }) => !currentVersions.has(metadata.resourceVersion));
-  replaceFolder(site.folder, files);
+  restoreFolder(site.folder, files);
   return (await Promise.all(changed.map((object) => overwriteObject(site.stage.cluster, object)))).every(Boolean);
 }
 

@@ -1,6 +1,7 @@
 /** One history's namespace and Git repository, and the programs pointed at them. */
 import { readdirSync, readFileSync, rmSync } from "node:fs";
 import { delimiter, join, relative } from "node:path";
+import { isDeepStrictEqual } from "node:util";
 import type { Cluster } from "../../../server/io/cluster/ports.ts";
 import type { ClusterClient } from "../../cluster/connect.ts";
 import { type ProgramOptions, type ProgramResult, runProgram } from "../../cluster/runProgram.ts";
@@ -93,7 +94,9 @@ export function readWorkingTree({ folder }: Site): Files {
   return Object.fromEntries(files.map(([name, content]) => [name, String(content)]));
 }
 
-export function replaceFolder(folder: string, contents: Contents): void {
-  rmSync(folder, { recursive: true, force: true });
-  writeFiles(folder, contents);
+/** Gives a folder these contents, and touches only the files that differ. */
+export function restoreFolder(folder: string, contents: Contents): void {
+  const current = readFolder(folder);
+  for (const name of Object.keys(current)) if (!(name in contents)) rmSync(join(folder, name));
+  writeFiles(folder, Object.fromEntries(Object.entries(contents).filter(([name, content]) => !isDeepStrictEqual(current[name], content))));
 }
