@@ -49,12 +49,13 @@ export async function startKustomizeController(cluster: ClusterClient, programs:
   async function deployHead(site: Site): Promise<string | undefined> {
     const [source, kustomization] = readDeclarations(site) as [Manifest, Manifest];
     const revision = `main@sha1:${readHead(site)}`;
-    // Suspended meanwhile, the Kustomization gets its new spec and its new files together.
-    const suspended = structuredClone(kustomization);
-    merge(suspended, { spec: { suspend: true } });
-    await applyObject(cluster, "kustomize-controller", suspended);
-    const repository = await applyObject(cluster, "kustomize-controller", source);
-    await sources.publishCommit(repository, revision, readWorkingTree(site));
+    // The new spec and the new files must take effect together. A build that fails holds the controller back and shows what it has seen.
+    const held = structuredClone(kustomization);
+    merge(held, { spec: { postBuild: { substituteFrom: [{ kind: "ConfigMap", name: "missing" }] } } });
+    await applyObject(cluster, "kustomize-controller", held);
+    await waitUntil(site, controller, held, (live) => findCondition(live, "Ready")?.observedGeneration === live.metadata.generation);
+    await sources.publishCommit(await applyObject(cluster, "kustomize-controller", source), revision, readWorkingTree(site));
+    await waitUntil(site, controller, held, (live) => getAt(live, "status.lastAttemptedRevision") === revision);
     await applyObject(cluster, "kustomize-controller", kustomization);
     const toProgress = (live: Manifest): string => readKustomizationProgress(live, [], revision);
     const done = await waitUntil(site, controller, kustomization, (live) => toProgress(live) !== "pending");
