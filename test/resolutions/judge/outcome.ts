@@ -147,6 +147,9 @@ export interface NextApply {
   readonly error: string | undefined;
 }
 
+/** The server raises this with each change of a DaemonSet's template, and that change is judged itself. */
+const templateGeneration = ".metadata.annotations.deprecated.daemonset.template.generation";
+
 /** The next apply must succeed and change nothing, except in a field whose resolution said otherwise or that has no choice. */
 export function judgeNextApply(
   { id, history, fields, choices }: Trial,
@@ -157,7 +160,9 @@ export function judgeNextApply(
   const changes = before
     .map(toObjectName)
     .filter(({ kind }) => !declaringKinds.has(kind))
-    .flatMap((name) => listChanges(findContent(before, name), findContent(after, name)).map((change) => ({ name, change })));
+    .flatMap((name) =>
+      listChanges(findContent(before, name), findContent(after, name), [templateGeneration]).map((change) => ({ name, change })),
+    );
   const troubles = [
     ...conflicts.map((path) => ({ kind: "next-apply-fails" as const, name: undefined, path, text: `conflict at ${path}` })),
     ...changes.map(({ name, change }) => ({

@@ -138,7 +138,10 @@ export async function playHistory(stage: Stage, history: History): Promise<Playe
   const failures: PlayedFailure[] = [];
   const remarks: Remark[] = [];
   const record = (found: readonly Failure[], choices: readonly Choice[]): void => {
-    for (const { kind, text, choice } of found) failures.push({ kind, text, resolutions: (choice ? [choice] : choices).map(nameChoice) });
+    for (const { kind, text, choice } of found) {
+      const blamed = kind === "no-resolution" ? [] : choices;
+      failures.push({ kind, text, resolutions: (choice ? [choice] : blamed).map(nameChoice) });
+    }
   };
   let first: Present | undefined;
   let firstReport: ResolveReport | undefined;
