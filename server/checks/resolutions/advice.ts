@@ -150,7 +150,9 @@ function describeTakingTheirs({ dispute, writing, removal, isRecommended }: Spee
   const remark = authorship.hasOwnEdit && !isRecommended ? droppedEditRemark : "";
   if (leaving !== undefined) return `To leave the field unset, ${removal ?? "remove the line"}${remark}`;
   if (habit === "hand" && kind === "conflict" && !authorship.hasOwnEdit) return `To keep it, ${writing ?? "use the live value"}`;
-  return `To keep the live value, ${writing ?? (isFromChart(snapshot) ? "write it into your values or the template" : "copy it into the file")}${remark}`;
+  // A deployer words its ignore rule as the way to keep the live value.
+  const hasIgnoreRule = !isRecommended && habit !== "hand" && listProposals(dispute, "leave")[0]?.leaving === "ignore-rule";
+  return `${hasIgnoreRule ? "To take this value once" : "To keep the live value"}, ${writing ?? (isFromChart(snapshot) ? "write it into your values or the template" : "copy it into the file")}${remark}`;
 }
 
 function describeMerge(speech: Speech, proposal: Proposal): string {

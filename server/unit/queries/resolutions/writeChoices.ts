@@ -119,7 +119,7 @@ async function leaveByRendering(choice: Choice, earlierTexts: TextsByPath): Prom
   const fullInstruction = drawback === undefined ? instruction : `${instruction} (${drawback})`;
   return {
     proposal: written,
-    editText: `leave ${formatShortFieldPath(field.path)} out: ${fullInstruction}`,
+    editText: `for ${formatShortFieldPath(field.path)}, ${fullInstruction}`,
     instruction: fullInstruction,
     ...(otherUnitNames.length > 0 && { hasSideEffects: true }),
     texts,
