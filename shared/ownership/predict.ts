@@ -26,7 +26,7 @@ import { findNotationDifferences } from "./compareValues.ts";
 import { getLiveWithAdoptedEntries } from "./deployers.ts";
 import { overwritesOnlyEmptyTemplates } from "./generatorTemplates.ts";
 import { argoDefaultManager, argoManager, getManagerDisplayName } from "./managers.ts";
-import { isEntryOfApplier, isSelfConflict } from "./owners.ts";
+import { isEntryOfApplier, isSelfConflict, readLastAppliedObject } from "./owners.ts";
 import { convertMaskedStringData } from "./secrets.ts";
 import type { LiveObject, Snapshot } from "./snapshot.ts";
 import {
@@ -372,7 +372,7 @@ function findOverwrittenByPatch(snapshot: Snapshot): readonly FieldConflict[] {
     if (
       liveValue === undefined ||
       sentValue === undefined ||
-      keepsAllMapEntries(liveValue, sentValue) ||
+      onlyAddsNewKeys(liveValue, sentValue, valueAtPath(snapshot.released ?? readLastAppliedObject(live.live), path, kind.type)) ||
       findNotationDifferences(snapshot, path, liveValue, sentValue)
     )
       continue;
@@ -382,11 +382,11 @@ function findOverwrittenByPatch(snapshot: Snapshot): readonly FieldConflict[] {
   return [...overwrittenByPath.values()];
 }
 
-/** Whether both values are maps and the second keeps every entry of the first. Only adding keys takes nothing from other managers. */
-function keepsAllMapEntries(valueBefore: Value, valueAfter: Value): boolean {
-  return (
-    isMap(valueBefore) && isMap(valueAfter) && [...valueBefore].every(([key, value]) => equalValues(value, valueAfter.get(key) ?? null))
-  );
+/** Only adding keys to a map takes nothing from other managers, unless the last apply had them too: then they were removed since. */
+function onlyAddsNewKeys(valueBefore: Value, valueAfter: Value, lastApplied: Value | undefined): boolean {
+  if (!isMap(valueBefore) || !isMap(valueAfter)) return false;
+  const keepsAllEntries = [...valueBefore].every(([key, value]) => equalValues(value, valueAfter.get(key) ?? null));
+  return keepsAllEntries && [...valueAfter.keys()].every((key) => valueBefore.has(key) || valueAt(lastApplied, key) === undefined);
 }
 
 /** A field that causes a conflict or is silently taken from other managers. */

@@ -23,7 +23,7 @@ import { adviseRetirement } from "../rules/retirement/retirementText.ts";
 import { isRuntimePlaceholder } from "./dispute.ts";
 import { adviseOnExtraFields } from "./extraFieldAdvice.ts";
 import type { ApplyOption, Dispute, Intent, Proposal } from "./model.ts";
-import { findForceObstacle, listProposals } from "./proposals.ts";
+import { findForceObstacle, findFormerManagerName, listProposals } from "./proposals.ts";
 import { orderIntents, recommendIntent } from "./recommendation.ts";
 import { describeOption, planCommands } from "./steps.ts";
 
@@ -53,7 +53,7 @@ export function adviseOnDispute(dispute: Dispute, context: AdviceContext = {}): 
   const isForceOnly = !speech.isRecommended && intents.every((intent) => intent === "keep-mine");
   const joinSentences = (selected: readonly Advice[]): string => {
     const sentences = selected.flatMap(({ advice }) => advice ?? []);
-    return (isForceOnly ? [...obstacles, ...sentences] : [...sentences, ...obstacles]).join(". ");
+    return [...mentionFormerName(dispute), ...(isForceOnly ? [...obstacles, ...sentences] : [...sentences, ...obstacles])].join(". ");
   };
   const choices = describeChoices(true);
   return {
@@ -114,16 +114,12 @@ function nameOptions({ dispute, namesForceOption }: Speech, { options = [] }: Pr
 /** Undefined if the apply keeps the file's value without any step. */
 function describeKeepingMine(speech: Speech, proposal: Proposal): string | undefined {
   const { dispute } = speech;
-  const { options = [] } = proposal;
   const { snapshot, kind, field, authorship, habit } = dispute;
   const optionText = nameOptions(speech, proposal);
   if (kind === "lost-item") return `Use ${optionText}`;
   const optOut = advisePlatformOptOut(snapshot, field.managers);
   if (optOut !== undefined || kind === "overwrite")
     return speech.namesForceOption ? optOut?.advice : (optOut?.adviceWithoutForce ?? optOut?.advice);
-  const [option] = options;
-  if (option?.kind === "field-manager" && snapshot.applier.decided)
-    return `This file was applied as ${option.manager} before, and never as ${snapshot.applier.manager}: apply it as ${option.manager}, unless you mean to move it`;
   const damage = describeForceDamage(snapshot, field);
   if (damage !== undefined) return `Don't force it: that would ${damage}`;
   if (authorship.changedBy === "me" && habit !== "rewrites") return `To keep your change, apply once with ${optionText}`;
@@ -230,6 +226,14 @@ function describeObstacles({ dispute, failures }: Speech, stated: readonly Inten
   if (ignoreRuleAdvice !== undefined) return stated.includes("merge") ? [] : [ignoreRuleAdvice];
   if (hasChildren(field.sent) && stated.length > Number(stated.includes("keep-mine"))) return [];
   return [`The file can't leave it to ${ownerNames}: configure ${ownerNames} to write your value, or to leave this field alone`];
+}
+
+/** A tool that was renamed conflicts with itself, and then needs none of the choices. */
+function mentionFormerName(dispute: Dispute): readonly string[] {
+  const { applier } = dispute.snapshot;
+  const name = findFormerManagerName(dispute);
+  if (name === undefined || !applier.decided) return [];
+  return [`This file was applied as ${name} before, and never as ${applier.manager}: apply it as ${name}, unless you mean to move it`];
 }
 
 /** The server's error then names the file's own manager among the others. */

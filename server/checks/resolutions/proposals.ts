@@ -81,8 +81,8 @@ function proposeKeepingMine(dispute: Dispute): readonly Steps[] {
   if (kind === "overwrite") return [steps];
   const formerName = findFormerManagerName(dispute);
   return [
-    ...(formerName === undefined ? [] : [{ options: [{ kind: "field-manager", manager: formerName } as const] }]),
     ...(getForceOption(snapshot) === undefined ? [] : [{ ...steps, options: [force] }]),
+    ...(formerName === undefined ? [] : [{ options: [{ kind: "field-manager", manager: formerName } as const] }]),
   ];
 }
 
@@ -100,7 +100,7 @@ export function findFormerManagerName({ snapshot, kind, field }: Dispute): strin
   const [owner, otherOwner] = field.managers;
   if (owner === undefined || otherOwner !== undefined || owner.operation !== "Apply" || live.state !== "live") return undefined;
   // That deployer sent its own rendering, and taking its name would not make a chart's objects part of its state.
-  if (!["release", "deployer"].includes(getTypicalKind(owner)) || snapshot.rendered !== undefined) return undefined;
+  if (getTypicalKind(owner) !== "release" || snapshot.rendered !== undefined) return undefined;
   if (!applier.decided || getTypicalKind({ ...owner, manager: applier.manager }) !== "program") return undefined;
   if (live.live.managedFields.some((entry) => isApplyEntryOf(applier.manager, entry))) return undefined;
   // Under that name, the apply would delete whatever else the tool applied.

@@ -54,7 +54,7 @@ function listDecidedIntents(dispute: Dispute): readonly Intent[] {
     case "both-same":
       return [];
     case "unknown":
-      if (hasStoppedDeploying(dispute)) return ["take-over"];
+      if (hasStoppedDeploying(dispute)) return ["take-over", "keep-mine"];
       // No value of the file would last, so only an edit that the user is known to have made leaves a doubt.
       return habit === "rewrites" && !authorship.hasOwnEdit && !holdsOwnItems(dispute) ? ["leave"] : [];
   }
@@ -74,7 +74,6 @@ export function orderIntents(dispute: Dispute): readonly Intent[] {
   const { kind, authorship, habit } = dispute;
   if (kind === "extra")
     return habit === "hand" ? ["take-theirs", "keep-mine", "leave"] : ["take-over", "keep-mine", "take-theirs", "leave"];
-  if (findFormerManagerName(dispute) !== undefined) return ["keep-mine", "take-over", "merge", "take-theirs", "leave"];
   if (habit === "former") return ["take-over", "keep-mine", "merge", "take-theirs", "leave"];
   if (habit === "rewrites") return ["merge", "leave", "take-theirs", "keep-mine"];
   // A controller's single value may be out of date soon, so copying it comes last.
@@ -112,7 +111,9 @@ function hasStoppedDeploying({ snapshot, field: { managers }, habit }: Dispute):
     if (role === "own") return true;
     const isInstalled = otherUnits.some((unit) => unit.presence !== "unknown" && unit.managers.includes(owner.manager));
     const wroteLater = lastOwnWrite !== undefined && owner.time !== undefined && owner.time > lastOwnWrite;
-    // A reconciler may be running although none of its units was read, and an anonymous entry may hold anybody's edit.
-    return !isInstalled && !wroteLater && kind !== "deployer" && kind !== "nobody";
+    // A reconciler may be running although none of its units was read, unless it has let an apply of ours stand.
+    const mayReconcile = kind === "deployer" && lastOwnWrite === undefined;
+    // An anonymous entry may hold anybody's edit.
+    return !isInstalled && !wroteLater && !mayReconcile && kind !== "nobody";
   });
 }

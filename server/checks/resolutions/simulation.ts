@@ -8,12 +8,14 @@ import { memoize } from "../../../shared/fieldpath/collections.ts";
 import { equalValues } from "../../../shared/fieldpath/compare.ts";
 import type { FieldPath } from "../../../shared/fieldpath/pathElement.ts";
 import { pathsOverlap } from "../../../shared/fieldpath/pathElement.ts";
+import { hasAtOrBelow } from "../../../shared/fieldpath/set.ts";
 import type { Value } from "../../../shared/fieldpath/value.ts";
 import { hasChildren, isCollection, isList, isMap, isTruthy, mapValues } from "../../../shared/fieldpath/value.ts";
 import { toKeyPath } from "../../../shared/manifest/keyPaths.ts";
 import { valueAtKeyPath, withValueAtKeyPath } from "../../../shared/manifest/setValue.ts";
 import { findNotationDifferences } from "../../../shared/ownership/compareValues.ts";
 import { findIgnoredField } from "../../../shared/ownership/fields/ignoredFields.ts";
+import { isCurrentEntry } from "../../../shared/ownership/fields/leftovers.ts";
 import { dropRefusedFields, findConflict, predict, withoutFields } from "../../../shared/ownership/predict.ts";
 import { classifyManager } from "../../../shared/ownership/roles.ts";
 import { mergeStringDataIntoData } from "../../../shared/ownership/secrets.ts";
@@ -162,12 +164,17 @@ function playLaterEdit(dispute: Dispute, applied: Snapshot, state: ObjectState):
   const { object, kind } = next;
   const keys = toKeyPath(object.value, toWrittenPath(next, path), kind.type);
   if (keys === undefined) return "notInFile";
-  // An item's keys identify it, so only a change of another field is an edit of it.
-  if (path.at(-1)?.kind !== "field") return "arrives";
+  // Changing an item's keys would make it another item. An edit of any other field conflicts if another manager shares it.
+  if (path.at(-1)?.kind !== "field") return isSharedUnderUnforcedApply(next, path) ? "conflicts" : "arrives";
   const value = withValueAtKeyPath(object.value, keys, varyValue(valueAtKeyPath(object.value, keys) ?? null));
   const edited = { ...next, object: { ...object, value } };
   if (predict(edited).conflicts.some((conflict) => pathsOverlap(conflict.path, path))) return "conflicts";
   return findIgnoredField(edited, path)?.isApplied === false ? "ignored" : "arrives";
+}
+
+function isSharedUnderUnforcedApply({ applier, live }: Snapshot, path: FieldPath): boolean {
+  if (!applier.decided || applier.force !== false || live.state !== "live") return false;
+  return live.live.managedFields.some((entry) => !isCurrentEntry(applier, entry) && hasAtOrBelow(entry.fields, path));
 }
 
 /** Returns another value of the same type. In a list or map, the last scalar changes. */

@@ -68,7 +68,14 @@ export function describeOption(snapshot: Snapshot, option: ApplyOption, options:
   });
   switch (option.kind) {
     case "force":
-      return toOptionText(getForceOption(withApplyOptions(snapshot, options)) ?? "force");
+      return toOptionText(
+        getForceOption(
+          withApplyOptions(
+            snapshot,
+            options.filter(({ kind }) => kind === "server-side"),
+          ),
+        ) ?? "force",
+      );
     case "server-side":
       return toOptionText(getServerSideOptionName(snapshot));
     case "field-manager":

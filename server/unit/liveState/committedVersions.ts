@@ -8,7 +8,7 @@ import { readObjectKey } from "../../../shared/manifest/objectKey.ts";
 import type { CommittedVersion } from "../../../shared/ownership/history/model.ts";
 import { maskSecret } from "../../../shared/ownership/secrets.ts";
 import { hashWithProcessKey } from "../../io/files/processDigest.ts";
-import { findRepositoryRoot, findStats, isWithin } from "../../io/files/public.ts";
+import { decodeText, findRepositoryRoot, findStats, isWithin, readRegularFile } from "../../io/files/public.ts";
 import type { RenderedUnit } from "../../repository/catalog/public.ts";
 import { getVersionedId, type VersionedId } from "../../repository/deployers/public.ts";
 import { type DocumentCache, withoutUnusedNamespace } from "../openFiles/documentCache.ts";
@@ -120,11 +120,20 @@ function hasSameDependencies(texts: ReadonlyMap<string, string>, currentTexts: R
 async function usesOnlyCommittedInputs(rendered: RenderedUnit, root: string, texts: ReadonlyMap<string, string>): Promise<boolean> {
   const { unit, release, rendering } = rendered;
   // Git does not record the flags of a command.
-  if (unit.declaration === undefined && release !== undefined && release.flags.length > 0) return false;
+  if (unit.declaration === undefined && release !== undefined && (release.flags.length > 0 || release.remote !== undefined)) return false;
+  // A packed chart is always rendered as it is on disk.
+  if (release?.chart.endsWith(".tgz") && !(await isSameOnDisk(release.chart, texts.get(release.chart)))) return false;
   // A file that is not on disk was generated from the others.
   for (const file of rendering.files.keys())
     if (!texts.has(file) && isWithin(file, root) && (await findStats(file)) !== undefined) return false;
   return true;
+}
+
+const maxArchiveBytes = 16 * 1024 * 1024;
+
+async function isSameOnDisk(file: string, committedText: string | undefined): Promise<boolean> {
+  const bytes = await readRegularFile(file, maxArchiveBytes).catch(() => undefined);
+  return bytes !== undefined && decodeText(bytes) === committedText;
 }
 
 function indexObjects({ rendering }: RenderedUnit, isExact: boolean): CommittedObjects {

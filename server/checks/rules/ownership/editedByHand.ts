@@ -35,8 +35,9 @@ export const editedByHand: Rule = {
   check(snapshot, { result }, report) {
     if (!snapshot.applier.decided) return;
     const edits = findManualEdits(snapshot);
-    // An unforced server-side apply fails instead of reverting the edit. Without a reportable conflict, the outcome is unknown.
-    const revertsEdits = snapshot.applier.with !== "server-side" || snapshot.applier.force === true;
+    // An unforced server-side apply fails instead of reverting the edit, except through a Secret's stringData. Without a reportable conflict
+    // or a result, the outcome is unknown.
+    const revertsEdits = snapshot.applier.with !== "server-side" || snapshot.applier.force === true || result !== undefined;
     // For a custom resource Helm 3 sends only what changed in the chart.
     const survivesApply = ({ path, live }: ManualEdit): boolean =>
       result !== undefined && equalValues(valueAtPath(result.object, path, snapshot.kind.type) ?? null, live);
