@@ -57,7 +57,9 @@ export async function startKustomizeController(cluster: ClusterClient, programs:
     await sources.publishCommit(await applyObject(cluster, "kustomize-controller", source), revision, readWorkingTree(site));
     await waitUntil(site, controller, held, (live) => getAt(live, "status.lastAttemptedRevision") === revision);
     await applyObject(cluster, "kustomize-controller", kustomization);
-    const toProgress = (live: Manifest): string => readKustomizationProgress(live, [], revision);
+    // The last failure of the held spec may be recorded with the generation of the real one.
+    const isStillHeld = (live: Manifest): boolean => String(findCondition(live, "Ready")?.message).includes("ConfigMap/missing");
+    const toProgress = (live: Manifest): string => (isStillHeld(live) ? "pending" : readKustomizationProgress(live, [], revision));
     const done = await waitUntil(site, controller, kustomization, (live) => toProgress(live) !== "pending");
     return toProgress(done) === "ready" ? undefined : String(findCondition(done, "Ready")?.message);
   }
