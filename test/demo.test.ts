@@ -1,6 +1,6 @@
 import { execFile } from "node:child_process";
 import path from "node:path";
-import { promisify, stripVTControlCharacters } from "node:util";
+import { promisify } from "node:util";
 import { beforeAll, describe, expect, test } from "vitest";
 
 const root = path.resolve(import.meta.dirname, "..");
@@ -14,7 +14,6 @@ beforeAll(async () => {
 
 describe("npm run demo", () => {
   test("shows owners, conflicts, fixed files and the VS Code instructions, in that order", () => {
-    const text = stripVTControlCharacters(output);
     const parts = [
       "1. Who sets what",
       "examples/shop/storefront.yaml:3:1",
@@ -22,29 +21,31 @@ describe("npm run demo", () => {
       "2. Will the apply work?",
       "examples/shop/storefront.yaml:11:3: error: ",
       "Apply will fail for 3 of 5 objects: 6 errors",
-      "3. The files to commit",
-      "-   replicas: 2 # before the autoscaler came",
-      "+         - key: example.dev/pool",
-      "kubectl apply --server-side --field-manager=team-cd --force-conflicts",
+      "To get this apply through:",
+      "3. Resolve it",
+      "-  replicas: 2 # before the autoscaler came",
+      "+        - key: example.dev/pool",
+      "Apply once with --force-conflicts",
+      "The apply will then succeed",
       "4. In VS Code",
       "Open Sample",
     ];
     let from = 0;
     for (const part of parts) {
-      expect(text.slice(from)).toContain(part);
-      from = text.indexOf(part, from) + part.length;
+      expect(output.slice(from)).toContain(part);
+      from = output.indexOf(part, from) + part.length;
     }
   });
 
   test("its fixes keep intentional values: the image, log level and rules", () => {
-    const [, changes = ""] = stripVTControlCharacters(output).split("3. The files to commit");
+    const [, changes = ""] = output.split("3. Resolve it");
     expect(changes.match(/^- .*/gm)).toEqual([
-      "-   replicas: 2 # before the autoscaler came",
-      "-       caBundle: Cg== # a placeholder: the CA injector fills it in",
+      "-      caBundle: Cg== # a placeholder: the CA injector fills it in",
+      "-  replicas: 2 # before the autoscaler came",
     ]);
   });
 
-  test("prints in colour", () => {
-    expect(output).toContain("\u001b[");
+  test("prints no colour into a pipe", () => {
+    expect(output).not.toContain("\u001b[");
   });
 });

@@ -34,10 +34,11 @@ export function addDrawbackToTitle(
 
 /**
  * Whether a fix may head the menu, where it is taken unread. Pinning only postpones the conflict. Undoing an edit may come first only if the
- * server would refuse that edit even with force.
+ * server would refuse that edit even with force, or take it only in a new object.
  */
-export function mayComeFirst({ snapshot }: FindingToFix, { drawback }: OfferedFix): boolean {
-  if (drawback === "discardsEdit") return getFinalApplyOutcome(toForcedSnapshot(snapshot)).verdict === "refused";
+export function mayComeFirst({ snapshot, code }: FindingToFix, { drawback }: OfferedFix): boolean {
+  if (drawback === "discardsEdit")
+    return code === "immutable-field" || getFinalApplyOutcome(toForcedSnapshot(snapshot)).verdict === "refused";
   return drawback !== "pinsValue";
 }
 

@@ -35,4 +35,3 @@ export { computeTextEdits } from "./textEdits.ts";
 export { addRemarkToTitle, droppedEditRemark, fitFieldIntoTitle, fitTextIntoTitle, maxTitleLength } from "./titles.ts";
 export { isExportedFromCluster } from "./unowned/candidates.ts";
 export { describeWhatNewClusterLacks, findUnownedFields, type UnownedField } from "./unowned/unownedFields.ts";
-export { useLiveValue } from "./useLiveValue.ts";

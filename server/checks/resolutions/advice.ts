@@ -3,6 +3,8 @@
  * Invariant: "your change" is said only where there is one, and "writes it again" only with evidence.
  */
 
+import { equalValues } from "../../../shared/fieldpath/compare.ts";
+import { fieldPath, isAtOrBelow } from "../../../shared/fieldpath/pathElement.ts";
 import { hasChildren, isCollection } from "../../../shared/fieldpath/value.ts";
 import type { Advice } from "../../../shared/ownership/finding.ts";
 import { attributeCollectionChanges } from "../../../shared/ownership/mergeBase.ts";
@@ -78,7 +80,7 @@ function needsForce({ options }: Proposal): boolean {
 
 /** The recommended intent, or else the choices that are worth a sentence. `resolve` lists the others too. */
 export function listAdvisedIntents(dispute: Dispute, isAvailable: (intent: Intent) => boolean): readonly Intent[] {
-  const { kind, habit, field } = dispute;
+  const { kind, habit, field, authorship } = dispute;
   const recommended = recommendIntent(dispute, isAvailable);
   if (recommended !== undefined) return [recommended];
   return orderIntents(dispute).filter((intent) => {
@@ -86,7 +88,9 @@ export function listAdvisedIntents(dispute: Dispute, isAvailable: (intent: Inten
     // A person or a deployer does not keep a field up to date, and a value that a program keeps writing is out of date soon.
     if (intent === "leave" && ["hand", "former", "deployer"].includes(habit) && isAvailable("take-theirs")) return false;
     if (intent === "take-theirs" && ((habit === "rewrites" && !hasChildren(field.sent)) || isAvailable("merge"))) return false;
-    return isAvailable(intent);
+    // A list that the user has merged already loses all of its edits if it is copied, not only the one in doubt.
+    const isMerged = authorship.hasOwnEdit && hasChildren(field.sent) && equalValues(authorship.merged ?? null, field.sent ?? null);
+    return !(intent === "take-theirs" && kind === "overwrite" && isMerged) && isAvailable(intent);
   });
 }
 
@@ -171,6 +175,8 @@ function adviseLeaving({ dispute, isRecommended, removal, leaving }: Speech, pro
   if (proposal.leaving === "ignore-rule") {
     return { advice: adviseNarrowingIgnoreRule(snapshot, path) ?? adviseOnIgnoreRule(snapshot, path) };
   }
+  if (isAtOrBelow(path, fieldPath("status")))
+    return { advice: "Remove status from the file: controllers write it", removalResult: ": controllers write it" };
   if (isTightenedAfterInstall(snapshot, field)) return { advice: `To ${purpose}, have the chart render it on install only` };
   const instruction = removal ?? (hasChildren(sent) ? "remove it from the file" : "remove the line");
   const [command] = (proposal.liveChange && planCommands(snapshot, [proposal.liveChange])) ?? [];
@@ -202,7 +208,11 @@ function describeObstacles({ dispute, failures }: Speech, stated: readonly Inten
   if (forceObstacle === "invalid") return ["The server rejects the file's value even with force"];
   if (forceObstacle === "excluded")
     return ["To keep the file's value, make this change with kubectl edit first: force would leave a field that it excludes"];
-  if (advisePlatformOptOut(snapshot, field.managers) !== undefined || stated.includes("leave")) return [];
+  if (advisePlatformOptOut(snapshot, field.managers) !== undefined) return [];
+  const reconfiguration = `If ${ownerNames} writes it again, configure it to write your value, or to leave this field alone`;
+  // Each stated choice would drop the user's edit.
+  const dropsEdit = kind === "overwrite" && habit === "controller" && dispute.authorship.hasOwnEdit;
+  if (stated.includes("leave")) return dropsEdit ? [reconfiguration] : [];
   if (kind === "overwrite" && isSecretData(snapshot, field.path)) return [`To keep it, first ${separateSecretInstruction}`];
   if (kind === "overwrite" && field.managers.every((owner) => classifyManager(snapshot, owner).kind === "deployer"))
     return ["To deploy it from one place only, first protect it from pruning in the other"];
@@ -210,8 +220,7 @@ function describeObstacles({ dispute, failures }: Speech, stated: readonly Inten
   if (narrowingAdvice !== undefined) return [narrowingAdvice];
   const writingFailure = failures?.get("take-theirs");
   if (habit !== "rewrites" && writingFailure !== undefined) return [`No edit keeps the live value: ${writingFailure}`];
-  if (habit === "controller" && !hasChildren(field.sent))
-    return [`If ${ownerNames} writes it again, configure it to write your value, or to leave this field alone`];
+  if (habit === "controller" && !hasChildren(field.sent)) return [reconfiguration];
   if (habit !== "rewrites") return [];
   const leavingFailure = failures?.get("leave");
   const ignoreDrift = snapshot.policy?.advice?.ignoreDrift;

@@ -72,8 +72,18 @@ export function simulateResolution(dispute: Dispute, proposal: Proposal, prepare
  * would leave the whole apply undecided. Memoized.
  */
 export const setConflictsAside: (snapshot: Snapshot) => Snapshot = memoize((snapshot) =>
-  withLiveValues(snapshot, [...predict(snapshot).conflicts.map(({ path }) => path), ...findMistypedPlaceholders(snapshot)]),
+  withLiveValues(snapshot, [
+    ...predict(snapshot).conflicts.map(({ path }) => path),
+    ...findMistypedPlaceholders(snapshot).map(widenToKeyedItem),
+  ]),
 );
+
+/** An item cannot do without its merge key, so it stands for it. */
+function widenToKeyedItem(path: FieldPath): FieldPath {
+  const [parent, last] = [path.at(-2), path.at(-1)];
+  const isMergeKey = parent?.kind === "key" && last?.kind === "field" && parent.keys.some(({ name }) => name === last.name);
+  return isMergeKey ? path.slice(0, -1) : path;
+}
 
 /** The snapshot whose manifest agrees with the live object at these paths. */
 export function withLiveValues(snapshot: Snapshot, paths: readonly FieldPath[]): Snapshot {

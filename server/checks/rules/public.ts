@@ -2,10 +2,10 @@
 
 export { adviseApplyingChartCrds } from "./advice/charts.ts";
 export { describeDataLostByDeletion } from "./advice/dataLoss.ts";
-export { adviseForce, adviseOnManualEdit, describeForceDamage, findForceDamage, isInjectedValue } from "./advice/force.ts";
+export { adviseOnManualEdit, describeForceDamage, findForceDamage, isInjectedValue } from "./advice/force.ts";
 export { adviseOnIgnoreRule, hasPendingEdit } from "./advice/ignoreRule.ts";
 export { isTightenedAfterInstall, isWebhookFailurePolicy } from "./advice/installOnly.ts";
-export { advisePlatformOptOut, isPlatformManager } from "./advice/platforms.ts";
+export { isPlatformManager } from "./advice/platforms.ts";
 export { isSecretData, separateSecretInstruction } from "./advice/secrets.ts";
 export { checkSnapshot, createFindingUnlessSuppressed, doesAnyRuleReportFailure } from "./check.ts";
 export { findCommandHarm, findMigrationHarm } from "./commands/harm.ts";
@@ -37,7 +37,6 @@ export { unusedFile } from "./deployment/unusedFile.ts";
 export { unusedValue } from "./deployment/unusedValue.ts";
 export { duplicateItem } from "./lists/duplicateItem.ts";
 export { missingMergeKey } from "./lists/missingMergeKey.ts";
-export { replacesList } from "./lists/replacesList.ts";
 export { applyConflict, describeConflict } from "./ownership/applyConflict.ts";
 export { controlledObject } from "./ownership/controlledObject.ts";
 export { editedByHand } from "./ownership/editedByHand.ts";

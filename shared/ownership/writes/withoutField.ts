@@ -21,7 +21,7 @@ import type { Snapshot } from "../snapshot.ts";
 import { listRequiredFields } from "../validation/builtIn.ts";
 
 /** The other owners of a conflicting path that keep it after the apply. */
-export function findRemainingOwners(
+function findRemainingOwners(
   snapshot: Snapshot,
   { path, managers }: Pick<FieldConflict, "path" | "managers">,
 ): readonly ManagedFieldsEntry[] {

@@ -63,11 +63,20 @@ describe("parseCommandLine", () => {
       },
     ],
   ])("%s", (line, options) => {
+    // Standard input and --set cannot be repeated: one is used up, and the other may hold a secret.
+    const resolveCommand = / -$|--set/.test(line) ? undefined : expect.stringMatching(/^kubectl ownership resolve /);
     expect(parse(line.split(" "))).toEqual({
       kind: "run",
       command: expect.objectContaining({ name: "check" }),
-      options: { ...defaults, ...options },
+      options: { ...defaults, ...options, resolveCommand },
     });
+  });
+
+  test.each([
+    ["check -Rf deploy -o json --color never", "kubectl ownership resolve -f deploy -R"],
+    ["check a.yaml --live live --field-manager=team-cd", "kubectl ownership resolve --live live --field-manager team-cd a.yaml"],
+  ])("%s passes its inputs on to resolve", (line, resolveCommand) => {
+    expect(parse(line.split(" "))).toMatchObject({ options: { resolveCommand } });
   });
 
   test("migrate takes the flags of check, plus --undo", () => {

@@ -69,10 +69,7 @@ test("a failure defers other changes and deletions, but not an earlier batch", a
 
 test("the dry run comes before kubectl's fields are taken over", async () => {
   const { code, findings } = await checkFleet("dry-run-before-takeover");
-  expect(findings).toEqual([
-    expect.stringMatching(/^information edited-by-hand: .*won't delete ports/),
-    expect.stringMatching(/^error invalid-field: .*ports\[81\/TCP\] stays beside your new one \(kubectl edit set it\)/),
-  ]);
+  expect(findings).toEqual([expect.stringMatching(/^error invalid-field: .*number of ports\[http\] was changed .* \(live 81, file 80\)/)]);
   expect(code).toBe(1);
 });
 

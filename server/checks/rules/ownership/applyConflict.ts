@@ -24,6 +24,7 @@ import {
   getServerSideFailureVerdict,
 } from "../../../../shared/ownership/words.ts";
 import { describeForceDamage } from "../advice/force.ts";
+import { isRetirable } from "../retirement/planRetirement.ts";
 import type { Rule, RuleFinding } from "../rule.ts";
 
 /**
@@ -96,7 +97,8 @@ export function describeConflict(
   if (!hasOwnEdit && droppedFieldPhrases.length > 0 && listLiveOnlyFields(conflict) !== undefined)
     return `${ownerNames} only added fields to your ${fieldName}: the file ${formatList(droppedFieldPhrases)}`;
   // An item that only the file has is the file's addition only if the user made one.
-  if (addedNames.length > 0 && lacks.length + removedNames.length + changeDescriptions.length === 0 && !hasOwnEdit) {
+  const isOnlyInFile = addedNames.length > 0 && lacks.length + removedNames.length + changeDescriptions.length === 0;
+  if (isOnlyInFile && !hasOwnEdit && (changedBy === "them" || !managers.every((owner) => isRetirable(snapshot, owner)))) {
     const items = describeItemsOrKeys(itemDiff, addedNames);
     return changedBy === "them"
       ? `${ownerNames} removed ${items} from ${fieldName}`

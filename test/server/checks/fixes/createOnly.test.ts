@@ -21,6 +21,6 @@ spec:
 test("create-only is offered under Flux only where Merge does not help", () => {
   const after = fixture("IfNotPresent").split("\n").slice(2, 10).join("\n");
   checkFix(fixture("Merge"), "create-only", `${after}\n`);
-  expect(fixIds(fixture("Merge"))).toEqual(["create-only", "drop-field"]);
-  expect(fixIds(fixture("Override"))).toEqual(["drop-field"]);
+  expect(fixIds(fixture("Merge"))).toEqual(["create-only"]);
+  expect(fixIds(fixture("Override"))).not.toContain("create-only");
 });

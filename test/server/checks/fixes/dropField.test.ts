@@ -45,12 +45,17 @@ describe("an autoscaler's replicas", () => {
 
 describe("removing another manager's field is not preferred, since the file must still create the object", () => {
   test.each([
-    ["NetworkPolicy", "podSelector: {}\n  ingress:\n    - from: [{ podSelector: {} }]", "podSelector: {}\n  ingress: [{}]   # @ops=Update"],
-    ["Service", "selector: { app: web, tier: one }", "selector: { app: web }   # @ops=Update"],
-    ["Deployment", "paused: true", "paused: false   # @ops=Update"],
-  ])("%s", (kind, ours, live) => {
+    [
+      "NetworkPolicy",
+      "podSelector: {}\n  ingress:\n    - from: [{ podSelector: {} }]",
+      "podSelector: {}\n  ingress: [{}]   # @ops=Update",
+      false,
+    ],
+    ["Service", "selector: { app: web, tier: one }", "selector: { app: web }   # @ops=Update", false],
+    ["Deployment", "paused: true", "paused: false   # @ops=Update", true],
+  ])("%s: it is offered only if the field holds no items of the user's", (kind, ours, live, isOffered) => {
     const fixture = `\n//- manifest\nkind: ${kind}\nspec:\n  ${ours}\n//- live\nspec:\n  ${live}\n`;
-    expect(fixIds(fixture)).toContain("drop-field");
+    expect(fixIds(fixture).includes("drop-field")).toBe(isOffered);
     expect(fixIds(fixture)).not.toContainEqual(expect.stringContaining("★"));
     checkFixAll(fixture, undefined);
   });
@@ -128,7 +133,7 @@ spec:
 
 test.each([
   ["the definition, which others use", "a: &value x\n  b: *value", ["force"]],
-  ["one use of it", "z: &value x\n  a: *value", ["drop-field", "force"]],
+  ["one use of it", "z: &value x\n  a: *value", ["use-live-value", "drop-field", "force"]],
 ])("an anchor: %s", (_, data, offered) => {
   expect(
     fixIds(`

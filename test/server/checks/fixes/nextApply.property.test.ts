@@ -22,6 +22,7 @@ import { predict } from "../../../../shared/ownership/predict.ts";
 import type { Snapshot } from "../../../../shared/ownership/snapshot.ts";
 import { listValueChildren, typeAtPath, valueAtPath } from "../../../../shared/typed/atPath.ts";
 import { cases, has, readCase } from "../../../cases/page.ts";
+import { shallowHistoryOf } from "../../../support/commitHistory.ts";
 import { readFixture } from "../../../support/fixture.ts";
 
 const source = { from: "cluster", context: "test", namespace: "shop", namespaceAssumed: false } as const;
@@ -80,10 +81,12 @@ function edit(snapshot: Snapshot, path: FieldPath, value: Value, base: "earlier"
   const edits = buildValueWriteEdits(snapshot.object, [{ path, value }], snapshot.kind.type);
   fc.pre(edits !== undefined);
   const before = snapshot.object.value;
-  return {
-    ...applyFix(snapshot, { edits }),
-    ...(base === "released" ? { released: before, isInLastRelease: true } : { [base]: () => [before] }),
+  const evidence = {
+    earlier: { earlier: () => [before] },
+    committed: { committed: shallowHistoryOf([before]) },
+    released: { released: before, isInLastRelease: true },
   };
+  return { ...applyFix(snapshot, { edits }), ...evidence[base] };
 }
 
 /** The conflict's message and fixes. Passes over a history that the server would reject for another reason. */

@@ -77,7 +77,6 @@ describe("the user replaces a list item while an operator has added one", () => 
       "Merge: add monitoring (then --force-conflicts once)",
       expect.stringMatching(/^Copy flag to force-apply users \(drops others' items\)$/),
       "Use the live value of users (undoes your edit)",
-      "Remove users from the file (undoes your edit)",
     ]);
     expect(listUsers(applyEdits(edited, fixes[0]?.edits ?? []))).toEqual(["checkout", "refunds", "monitoring"]);
   });
@@ -159,6 +158,8 @@ describe("while an injected caBundle conflicts", () => {
   test("the command line says why", async () => {
     const { stdout } = await cli(`check -f ${uri} --live live -o json`, { cwd: folderWith(files).root });
     const { findings }: JsonReport = JSON.parse(stdout);
-    expect(findings.filter(({ advice }) => advice?.endsWith("force would also overwrite the injected caBundle"))).toHaveLength(2);
+    expect(
+      findings.filter(({ advice }) => advice?.endsWith("Don't force yet: that would also overwrite the injected caBundle")),
+    ).toHaveLength(2);
   });
 });

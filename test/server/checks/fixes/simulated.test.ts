@@ -26,7 +26,7 @@ async function askAt(word: string, opened: string, text = opened, settings = {})
 
 test("a flag with another value is one changed item", async () => {
   const { fixes, ids } = await askAt("args:", manifest);
-  expect(ids).toEqual(["use-live-value", "drop-field"]);
+  expect(ids).toEqual(["use-live-value"]);
   expect(fixes[0]?.findings[0]?.message).toContain('"--log=debug" to "--log=info"');
   expect(applyEdits(manifest, fixes[0]?.edits ?? [])).toBe(manifest.replace("--log=info", "--log=debug"));
 });
@@ -41,7 +41,7 @@ test("force comes last, unless the user has just changed that value", async () =
   expect((await askAt("memory:", unscaled)).ids).toEqual(["use-live-value", "drop-field", "force"]);
   const raised = unscaled.replace("256Mi", "1Gi");
   expect((await askAt("memory:", unscaled, raised)).ids).toEqual(["force", "use-live-value", "drop-field"]);
-  expect((await askAt("args:", unscaled, raised)).ids).toEqual(["use-live-value", "drop-field", "force"]);
+  expect((await askAt("args:", unscaled, raised)).ids).toEqual(["use-live-value", "force"]);
 });
 
 test("force is not offered for a grown volume claim, nor for what is applied with it", async () => {

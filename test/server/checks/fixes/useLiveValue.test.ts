@@ -63,7 +63,7 @@ test("not preferred if it only removes keys that the file adds", () => {
   const offered = fixIds(
     "\n//- manifest\nkind: Service\nspec:\n  selector:\n    app: shell\n    track: stable\n//- live\nspec:\n  selector: # @ops=Update\n    app: shell\n",
   );
-  expect(offered).toEqual(["force", "use-live-value", "drop-field"]);
+  expect(offered).toEqual(["force", "use-live-value"]);
 });
 
 test.each([
@@ -125,6 +125,7 @@ kind: Pod
 spec:
   tolerations:${before}//- live
 spec:
+  activeDeadlineSeconds: 5
   tolerations: # @ops=Update
     - { key: gpu }
     - { key: new, value: "on" }

@@ -327,7 +327,7 @@ kind: ConfigMap
 ^^^^ hint first-apply 💡 Apply will fail where it changes a value: the object has no managedFields yet. Force this apply, then merge the managedFields entry that it leaves
 data:
   mode: fast
-  ^^^^ error apply-conflict 💡 no field manager is recorded for data.mode (live "slow", file "fast"). Force this apply once (--force-conflicts)
+  ^^^^ error apply-conflict 💡 no field manager is recorded for data.mode (live "slow", file "fast"). To overwrite it, apply once with --force-conflicts
 //- live
 data:
   mode: slow

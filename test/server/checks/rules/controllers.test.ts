@@ -35,40 +35,41 @@ spec:
 `);
 
 test.each(["flagger", "Reloader", "kyverno", "background-controller", "db-operator", "manager"])(
-  "a value of %s is left to it",
+  "leaving a value to %s comes first",
   (manager) => {
     for (const applier of ["manager=ci", "manager=ci force=on"])
       expect(findFirstAdviceAndFix(createReplicaConflict(applier, manager))).toEqual([
-        expect.stringMatching(/^Remove the line to/),
+        expect.stringMatching(/^(?:Remove the line to|To leave it to [^,]*, remove the line)/),
         "drop-field",
       ]);
   },
 );
 
 test.each([
-  ["db-operator", "manager=ci", /^Remove the line to keep 0\. That drops your edit: to keep it, apply once with --force-conflicts, and/],
-  ["db-operator", "manager=ci force=on", /\. That drops your edit: to keep it, configure "db-operator" to write your value$/],
-  ["keda", "manager=ci", /^Remove the line to keep 0$/],
-])("leaving an edited value to %s, as %s, says how to keep the edit if it can last", (manager, applier, advice) => {
+  ["db-operator", "manager=ci", /^To keep your change, apply once with --force-conflicts\. .*remove the line \(drops your edit\)$/],
+  ["db-operator", "manager=ci force=on", /remove the line \(drops your edit\)\. If "db-operator" writes it again, configure it/],
+  ["keda", "manager=ci", /^To leave it to KEDA, remove the line \(drops your edit\)\. .* only until KEDA writes it again$/],
+])("leaving an edited value to %s, as %s, says that it drops the edit", (manager, applier, advice) => {
   const committed = fromPlainJson({ spec: { replicas: 1 } });
   const [firstAdvice] = findFirstAdviceAndFix({ ...createReplicaConflict(applier, manager), committed: shallowHistoryOf([committed]) });
   expect(firstAdvice).toMatch(advice);
 });
 
 test.each([
-  ["db-operator", "Remove replicas from the file (drops your edit)", false],
-  ["keda", "Remove replicas from the file (0 stays; 1 in a new cluster)", true],
-])("the fix that leaves an edited value to %s says whether it drops an edit that could last", (manager, title, preferred) => {
+  ["db-operator", "Remove replicas from the file (drops your edit)"],
+  ["keda", "Remove replicas from the file (0 stays; 1 in a new cluster)"],
+])("the fix that leaves an edited value to %s is not preferred, and says whether the edit could last", (manager, title) => {
   const committed = fromPlainJson({ spec: { replicas: 1 } });
   const snapshot = { ...createReplicaConflict("manager=ci", manager), committed: shallowHistoryOf([committed]) };
   const [finding = expect.unreachable()] = checkSnapshot(snapshot);
-  expect(listSimulatedFixes({ ...finding, snapshot })[0]).toMatchObject({ title, preferred });
+  expect(listSimulatedFixes({ ...finding, snapshot })).toContainEqual(expect.objectContaining({ title, preferred: false }));
 });
 
 test("the advice on an edited value names force only where it can be withheld", () => {
   const committed = fromPlainJson({ spec: { replicas: 1 } });
   const [finding] = checkSnapshot({ ...createReplicaConflict("manager=ci", "db-operator"), committed: shallowHistoryOf([committed]) });
-  for (const text of [finding?.removalResult, finding?.adviceWithoutForce]) expect(text).toMatch(/drops your edit: to keep it, configure/);
+  expect(finding?.advice).toContain("--force-conflicts");
+  expect(finding?.adviceWithoutForce).toMatch(/^To keep your change, apply once with force\. /);
 });
 
 test("the role that the user sets decides", () => {
@@ -114,7 +115,7 @@ test.each([
   expect(findFirstAdviceAndFix(createSelectorFight(`manager=${manager} force=on`, selector, deployer))[0]).toContain(advice);
 });
 
-test("a field that the object needs is neither removed nor copied", () => {
+test("a field that the object needs is not removed", () => {
   const snapshot = readSnapshot(`
 //- manifest manager=ci force=on
 kind: Pod
@@ -128,7 +129,9 @@ spec:
     - name: web # @ci
       image: web:2 # @image-controller=Update
 `);
-  expect(findFirstAdviceAndFix(snapshot)[0]).toMatch(/^The file can't leave it to "image-controller": configure .*, use the live value$/);
+  expect(findFirstAdviceAndFix(snapshot)[0]).toMatch(
+    /^To keep the live value, copy it into the file\. If "image-controller" writes it again, configure it/,
+  );
 });
 
 const createRoutes = (weight: number, timeout: string, ...others: readonly object[]): object => ({

@@ -8,7 +8,7 @@ test("replace deletes other managers' fields, and leaves nothing behind", () =>
 kind: Deployment
 metadata: { name: web, namespace: shop, annotations: { argocd.argoproj.io/sync-options: Replace=true } }
 spec:
-^^^^ warning removes-field cut replicas from 5 to 1, the default … Replace=true leaves only what the file has
+^^^^ warning removes-field 💡 cut replicas from 5 to 1, the default … Replace=true leaves only what the file has
   minReadySeconds: 3
   ^^^^^^^^^^^^^^^ information edited-by-hand 💡 undo a change … kubectl edit
   selector: { matchLabels: { app: web } }

@@ -75,21 +75,17 @@ data:
 data:
   mode: slow       # @${owner}
 `);
-  expect(offered("tuner=Update")).toEqual(["drop-field"]);
-  expect(offered("kubectl-edit=Update")).toEqual(["drop-field"]);
+  expect(offered("tuner=Update")).toEqual(["use-live-value", "drop-field"]);
+  expect(offered("kubectl-edit=Update")).toEqual(["use-live-value", "drop-field"]);
 });
 
-test.each([
-  ["client-side", "💡 "],
-  // Removing the line would delete the field that the chart sent before.
-  ["helm3", ""],
-])("%s overwrites without a conflict", (way, fix) =>
+test.each(["client-side", "helm3"])("%s overwrites without a conflict", (way) =>
   checkDiagnostics(`
 //- manifest with=${way}
 kind: ConfigMap
 data:
   mode: fast
-  ^^^^ warning takes-over ${fix}Apply will overwrite data.mode, which "a" set (live "slow", file "fast")
+  ^^^^ warning takes-over 💡 Apply will overwrite data.mode, which "a" set (live "slow", file "fast")
 //- live
 data:
   mode: slow       # @a
@@ -120,8 +116,8 @@ spec:
     checkDiagnostics(
       fixture("with=client-side", `💡 ${cut}. Remove the line, but first make kubectl forget that it set this field`, ',"replicas":3'),
     ));
-  test("replicas not in last-applied: the line can be removed", () =>
-    checkDiagnostics(fixture("with=client-side", `💡 ${cut}. Remove the line to leave it to the autoscaler`, "")));
+  test("replicas not in last-applied: the line is the user's edit, and can be removed", () =>
+    checkDiagnostics(fixture("with=client-side", `💡 ${cut}. To leave it to the autoscaler, remove the line (drops your edit)`, "")));
   test("Helm 3: the advice warns of one reset to the default", () =>
     checkDiagnostics(
       fixture("with=helm3", `💡 ${cut}. Remove the line to leave it to the autoscaler, after one reset to the default`, ""),

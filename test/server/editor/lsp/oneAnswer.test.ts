@@ -141,7 +141,7 @@ test("an edit that was discarded on disk does not change the advice", async () =
   await type("web.yaml", "value: post", "value: shop");
   await editor.until(
     () => getSquiggles("web.yaml"),
-    (squiggles) => squiggles.join().includes("Use the live value, or overwrite it"),
+    (squiggles) => squiggles.join().includes("To keep the live value, copy it into the file. To overwrite it"),
   );
   const range = { start: { line: 16, character: 8 }, end: { line: 16, character: 8 } };
   const titles = (await editor.fixes(uriOf("web.yaml"), range, await editor.diagnostics(uriOf("web.yaml")))).map(({ title }) => title);

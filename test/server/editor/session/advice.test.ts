@@ -69,7 +69,7 @@ test.each([
   await session.getDiagnostics(name);
   await session.waitForLiveReads(name);
   const conflict = (await session.getDiagnostics(name)).find(({ code }) => code === "apply-conflict") ?? expect.unreachable();
-  expect(conflict.message).toContain("That drops your edit: to keep it");
+  expect(conflict.message).toMatch(/To keep your change, .* remove the line \(drops your edit\)/);
   const removals = (await session.fixesAt(name, conflict.range)).filter(({ id }) => id === "drop-field" || id === "leave-field");
   expect(removals.map(({ title, preferred }) => ({ title, preferred }))).toEqual(titles.map((title) => ({ title, preferred: false })));
 });

@@ -151,10 +151,12 @@ function startCluster() {
  * What an editor shows for a file. The applier is inferred once and kept, as is its evidence, which counts fields and
  * neighbouring objects.
  */
-async function answersOf(session: Session, uri: string, without = ""): Promise<string> {
+/** `isForNewSession` leaves out what rests on earlier texts: the file from which an object was removed, and the advice on an edited field. */
+async function answersOf(session: Session, uri: string, isForNewSession = false): Promise<string> {
+  const withoutAdvice = (message: string): string => message.replace(/\. (?:To|Remove) .*/, "");
   const findings = (await session.getDiagnostics(uri))
-    .filter(({ code }) => code !== without)
-    .map(({ code, severity, message, range }) => [code, severity, message, range.start]);
+    .filter(({ code }) => !isForNewSession || code !== "removes-object")
+    .map(({ code, severity, message, range }) => [code, severity, isForNewSession ? withoutAdvice(message) : message, range.start]);
   return JSON.stringify([findings, await session.getStatus(uri)], undefined, 1).replace(
     /because it (set|applies) \d+ of .*? \d+/g,
     "because",
@@ -260,9 +262,7 @@ async function work(steps: readonly Step[]): Promise<void> {
   for (const [uri, text] of texts) fresh.open(uri, text);
   for (const uri of texts.keys()) await fresh.session.waitForLiveReads(uri);
   for (const uri of texts.keys()) await fresh.session.getDiagnostics(uri);
-  // The file from which an object was removed is remembered too. Its deletion shows in the status.
-  for (const uri of texts.keys())
-    expect(await answersOf(session, uri, "removes-object")).toBe(await answersOf(fresh.session, uri, "removes-object"));
+  for (const uri of texts.keys()) expect(await answersOf(session, uri, true)).toBe(await answersOf(fresh.session, uri, true));
   fresh.session.dispose();
   session.dispose();
 }

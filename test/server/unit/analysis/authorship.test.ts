@@ -227,8 +227,14 @@ describe("somebody has revoked the rule for secrets", () => {
   ])("a line that never changed is theirs, although it was committed after the apply %s", async (_, earlierFiles) => {
     const repository = revoked();
     if (Object.keys(earlierFiles).length > 0) repository.commit(-day, earlierFiles);
-    repository.commit(3 * day, applied);
+    repository.commit(120 * minute, applied);
     expect(await judge(repository)).toMatchObject({ changedBy: "them", merged: "pods" });
+  });
+
+  test("a file that was first committed days after the apply may have been edited in between", async () => {
+    const repository = revoked();
+    repository.commit(3 * day, applied);
+    expect(await judge(repository)).toMatchObject({ changedBy: "unknown" });
   });
 
   test("a line that never changed is theirs, although a pipeline changes another field of each commit", async () => {

@@ -32,7 +32,7 @@ const live = (name: string, manager: string, operation: string, namespace = "pro
 
 const tree: Record<string, string> = {
   ".field-ownership.yaml": 'paths:\n- {path: "**", manager: ci}\n- {path: chart/**, release: shop, namespace: prod}\n',
-  "live/a.json": live("a", "ops", "Update"),
+  "live/a.json": live("a", "kubectl-edit", "Update"),
   "live/b.json": live("b", "ci", "Apply"),
   "live/c.json": live("c", "ci", "Apply"),
   "base/kustomization.yaml": "resources: [a.yaml, others.yaml]\n",
@@ -81,7 +81,10 @@ test.each([
     { code: "apply-conflict", file: path.normalize(culprit) },
   ]);
   for (const flags of byFiles) expect(await planByCommand(root, flags), flags).toEqual(plan);
-  for (const file of opened) expect(await planInEditor(root, file), file).toEqual(plan);
+  // The editor tries resolutions only when fixes are requested.
+  const findings = plan.findings.map(({ changedBy, resolutions, ...finding }) => finding);
+  for (const file of opened)
+    expect(await planInEditor(root, file), file).toEqual({ units: plan.units.map(({ recipe, ...unit }) => unit), findings });
 });
 
 test("a single file of a base covers only its own objects", async () => {

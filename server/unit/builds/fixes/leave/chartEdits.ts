@@ -79,7 +79,11 @@ export function listTemplateEdits(field: RenderedField, release: Release): reado
   if (entry === undefined) return [];
   const { file, text, lines } = entry;
   const [titles, templateName] = [listLeaveTitles(field, "edit the template"), path.basename(file)];
-  const removal = { titles, instruction: `remove it from ${templateName}`, texts: new Map([[file, removeLines(text, lines)]]) };
+  const removal = {
+    titles,
+    instruction: `remove it from ${templateName}`,
+    texts: new Map([[file, removeLines(text, includeEmptiedParent(text, lines))]]),
+  };
 
   const location = locateReleaseValues(unit, release);
   if (location === undefined || location.file === path.join(release.chart, "values.yaml") || !/^\w+$/.test(name)) return [removal];
@@ -124,6 +128,19 @@ function locateEntryLines(text: string, keyOffset: number): Range {
   while (end < text.length && text.slice(end, endOfLine(text, end)).search(/\S/) > keyOffset - start && !isControlLine(text, end))
     end = findNextLineStart(text, end);
   return { start, end };
+}
+
+/** Adds the key above an entry if that is its only one, since the key would be left with a null. */
+function includeEmptiedParent(text: string, lines: Range): Range {
+  const parentStart = startOfLine(text, Math.max(0, lines.start - 2));
+  const indentation = /^( *)[\w.-]+:\s*$/.exec(text.slice(parentStart, lines.start))?.[1];
+  if (indentation === undefined) return lines;
+  const nextLine = /^ *(?=\S)/m.exec(text.slice(lines.end));
+  // An action can print further entries, whatever its own indentation.
+  const isOnlyEntry =
+    nextLine === null ||
+    (nextLine[0].length <= indentation.length && /\w/.test(text.charAt(lines.end + nextLine.index + nextLine[0].length)));
+  return isOnlyEntry ? { start: parentStart, end: lines.end } : lines;
 }
 
 /** Whether the line at an offset holds nothing but one of these control actions. */
