@@ -202,9 +202,51 @@ describe("a Secret", () => {
     expect(stdout + stderr).not.toMatch(/planted|cGxhbnRl|hidden:/);
   });
 
+  test("an edit by hand that the file would undo through stringData is reported", async () => {
+    const { findings } = await setUp(secret, liveSecret.replaceAll("@rotator", "@kubectl-edit")).runJson("check");
+    expect(findings.map(({ path }: { path: string }) => path)).toEqual([
+      expect.stringContaining("password"),
+      expect.stringContaining("token"),
+    ]);
+  });
+
+  test("fix --unowned removes the keys that the file would overwrite through stringData", async () => {
+    const { run, read } = setUp(secret, liveSecret);
+    await run("fix --unowned --write");
+    expect(read()).toContain("stringData: {user: planted-two}");
+  });
+
   test("a key that the file would overwrite through stringData can be left to its writer", async () => {
     const { run, read } = setUp(secret, liveSecret);
     expect((await run("resolve --choose password=leave --choose token=leave --write")).code).toBe(0);
     expect(read()).toContain("stringData: {user: planted-two}");
   });
+});
+
+test("under a Flux Kustomization, a field that the object needs is left to its controller by an ignore rule", async () => {
+  const labels = "labels: {kustomize.toolkit.fluxcd.io/name: apps, kustomize.toolkit.fluxcd.io/namespace: flux-system}";
+  const kustomization = `apiVersion: kustomize.toolkit.fluxcd.io/v1
+kind: Kustomization
+metadata: {name: apps, namespace: flux-system}
+spec:
+  interval: 5m
+  path: ./apps
+  prune: false
+  sourceRef: {kind: GitRepository, name: flux-system}
+`;
+  const { text } = readFixture(`//- manifest\n${manifest}`);
+  const liveText = live
+    .replace(/replicas: .*/, "replicas: 2")
+    .replace("@kubectl-set", "@image-controller")
+    .replaceAll("@ci", "@kustomize-controller");
+  const { root } = folderWith({
+    "cluster/apps.yaml": kustomization,
+    "apps/web.yaml": text,
+    "live.json": printLive(manifest, `metadata: {name: web, namespace: shop, ${labels}}\n${liveText}`),
+  });
+  const { stdout, stderr } = await cli("resolve -f apps --live live.json --choose image=leave --write", { cwd: root });
+  expect(readFileSync(path.join(root, "cluster/apps.yaml"), "utf8"), stdout + stderr).toMatch(
+    /ignore:.*\/spec\/template\/spec\/containers\/0\/image/s,
+  );
+  expect(readFileSync(path.join(root, "apps/web.yaml"), "utf8")).toBe(text);
 });

@@ -2,6 +2,7 @@
  * Finds the list items whose merge key was changed in the cluster by hand, such as a port's number. The API server sees another item, so
  * the apply adds the file's beside it.
  */
+
 import { memoize } from "../../../../shared/fieldpath/collections.ts";
 import { equalValues } from "../../../../shared/fieldpath/compare.ts";
 import { equalPaths, type FieldPath, isAtOrBelow } from "../../../../shared/fieldpath/pathElement.ts";
@@ -21,6 +22,7 @@ import {
 } from "../../../../shared/ownership/text/kubectlCommands.ts";
 import { findInvalidFields } from "../../../../shared/ownership/validation/invalidFields.ts";
 import { formatList, formatOwnerNames, formatShortFieldPath, formatShortValue } from "../../../../shared/ownership/words.ts";
+import { getDecisiveSnapshot } from "../../../../shared/ownership/writes/decisiveWrite.ts";
 import { valueAtPath } from "../../../../shared/typed/atPath.ts";
 import { simulateCommand } from "../commands/simulateCommand.ts";
 import type { RuleFinding } from "../rule.ts";
@@ -50,7 +52,10 @@ export const findChangedKeys: (snapshot: Snapshot) => readonly ChangedKey[] = me
 
 /** The change at or above `path`, which may be in the file's item or in the live one. */
 export function findChangedKey(snapshot: Snapshot, path: FieldPath): ChangedKey | undefined {
-  return findChangedKeys(snapshot).find((change) => isAtOrBelow(path, change.path) || isAtOrBelow(path, change.liveItem.path));
+  // Flux would take over the live item and delete it, but its dry run fails first.
+  return findChangedKeys(getDecisiveSnapshot(snapshot)).find(
+    (change) => isAtOrBelow(path, change.path) || isAtOrBelow(path, change.liveItem.path),
+  );
 }
 
 type FileItem = ReturnType<typeof listItemsOnlyInManifest>[number];

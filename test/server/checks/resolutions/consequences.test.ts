@@ -59,6 +59,15 @@ test.each([
   expect(compare("StatefulSet", toSpec(before), toSpec(after))[0]).toMatchObject({ category: "data", text, isDestructive: true });
 });
 
+test("a Service that becomes a NodePort gets a port that nobody can name beforehand", () => {
+  const consequences = describeAll(
+    "Service",
+    "spec: {type: ClusterIP, ports: [{port: 80}]}",
+    "spec: {type: NodePort, ports: [{port: 80}]}",
+  );
+  expect(consequences).toContainEqual(expect.stringMatching(/^traffic: allocates .*nodePort$/));
+});
+
 test("a Secret's changed key is destructive", () => {
   const [consequence] = compare("Secret", "data: {password: b2xk}", "data: {password: bmV3}");
   expect(consequence).toMatchObject({ isDestructive: true, category: "data" });

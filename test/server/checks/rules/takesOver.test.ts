@@ -63,6 +63,25 @@ spec:
   });
 });
 
+test.each([
+  ['{"app":"web","tier":"one"}', ["takes-over"]],
+  ['{"app":"web"}', []],
+])("a key that only the file's map has is an overwrite if it was applied before: %s", (selector, codes) => {
+  const { snapshots } = readFixture(`
+//- manifest with=client-side
+kind: Service
+spec:
+  selector: {app: web, tier: one}
+//- live
+metadata:
+  annotations:
+    kubectl.kubernetes.io/last-applied-configuration: '{"spec":{"selector":${selector}}}'   # @ci=Update
+spec:
+  selector: {app: web}   # @router=Update
+`);
+  expect(snapshots.flatMap(checkSnapshot).flatMap(({ code, managers }) => (managers.length > 0 ? code : []))).toEqual(codes);
+});
+
 test("drop-field is offered but not preferred", () => {
   const offered = (owner: string): string[] =>
     fixIds(`

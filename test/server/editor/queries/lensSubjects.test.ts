@@ -1,5 +1,6 @@
 /** A lens or hover never says of one object that the apply changes nothing, where a reader takes that for its overlay or release. */
 import { expect, onTestFinished, test } from "vitest";
+import { applyEdits } from "../../../../shared/manifest/applyEdits.ts";
 import { startSession } from "../../../support/session.ts";
 
 const configMap = (name: string, color: string): string =>
@@ -88,4 +89,20 @@ spec:
   const live = application.replace("metadata: {", `metadata: {${ownedBy("ci", "argoproj.io/v1alpha1", '{"f:spec": {"f:project": {}}}')}, `);
   const tree = { "app.yaml": application.replace("default\n", "docs\n"), "wiki/a.yaml": configMap("a", "red"), "live/all.yaml": live };
   expect((await openFile(tree, "app.yaml")).lenses).toEqual([expect.stringMatching(/^Apply would change 1 field · .*wiki.* not checked/)]);
+});
+
+test("a rotated password that the file would put back is a loss on the lens and the status, and its line can be removed", async () => {
+  const header = "apiVersion: v1\nkind: Secret\nmetadata: {name: db, namespace: shop";
+  const text = `${header}}\nstringData:\n  user: app\n  password: placeholder\n`;
+  const entries = [
+    '{manager: ci, operation: Apply, apiVersion: v1, fieldsType: FieldsV1, fieldsV1: {"f:stringData": {"f:user": {}, "f:password": {}}}}',
+    '{manager: rotator, operation: Update, apiVersion: v1, fieldsType: FieldsV1, fieldsV1: {"f:data": {"f:password": {}}}}',
+  ];
+  const live = `${header}, managedFields: [${entries.join(", ")}]}\ndata: {user: YXBw, password: bWFkZS11cA==}\n`;
+  const { session, lenses } = await openFile({ "db.yaml": text, "live/db.yaml": live }, "db.yaml");
+  expect(lenses[0]).toContain("data loss");
+  expect(JSON.stringify(await session.getStatus("db.yaml"))).toMatch(/data loss/i);
+  const start = text.indexOf("password");
+  const [fix] = await session.fixesAt("db.yaml", { start, end: start });
+  expect(applyEdits(text, fix?.edits ?? [])).toBe(text.replace("  password: placeholder\n", ""));
 });
