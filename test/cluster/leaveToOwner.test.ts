@@ -430,9 +430,11 @@ test.each([
     const namespace = `leave-${name}`;
     const { root, upgrade, run } = await installPackedChart(namespace, chartFiles, owner);
     const flags = "--server-side=true --force-conflicts";
-    expect((await run("check")).stdout).toMatch(
-      new RegExp(`${reason}. An upgrade with ${flags} succeeds, but resets it to "?${resetValue}`),
-    );
+    expect((await run("check")).stdout).toContain(reason);
+    const [{ resolutions }] = JSON.parse((await run("check -o json")).stdout).findings;
+    const force = resolutions.find(({ intent }: { intent: string }) => intent === "keep-mine");
+    expect(force.recommended).toBe(false);
+    expect(force.consequences.map(({ after }: { after: unknown }) => String(after))).toContain(resetValue);
     expect((await run("fix --unowned --write")).stderr).toContain(reason);
     expect(readFileSync(`${root}/prod.yaml`, "utf8")).toBe("team: books\n");
     await upgrade(` ${flags}`);

@@ -5,7 +5,7 @@
 
 import { lastAppliedPath } from "../../../shared/apply/lastApplied.ts";
 import { equalValues } from "../../../shared/fieldpath/compare.ts";
-import { parseJson } from "../../../shared/fieldpath/json.ts";
+import { parseJson, sortKeysRecursively } from "../../../shared/fieldpath/json.ts";
 import type { FieldPath } from "../../../shared/fieldpath/pathElement.ts";
 import { equalPaths, field, fieldPath, isAtOrBelow, serializePathElement } from "../../../shared/fieldpath/pathElement.ts";
 import type { Value } from "../../../shared/fieldpath/value.ts";
@@ -53,7 +53,9 @@ export interface Consequence {
 export function listConsequences(snapshot: Snapshot, objectAfter: Value): readonly Consequence[] {
   const liveObject = getUpToDateLiveObject(snapshot.live);
   if (liveObject === undefined) return [];
-  const whole = { path: [], before: withoutServerRecords(liveObject), after: withoutServerRecords(objectAfter) };
+  // A saved object has its keys in another order than the server's answer, and must give the same list.
+  const normalize = (object: Value): Value => sortKeysRecursively(withoutServerRecords(object));
+  const whole = { path: [], before: normalize(liveObject), after: normalize(objectAfter) };
   const differences = [...splitDifference(whole, snapshot.kind.type, () => true)].filter((difference) => isStored(snapshot, difference));
   const changes = [
     ...differences.map((difference) => toConsequence(snapshot, difference, describeDifference(difference))),

@@ -12,7 +12,9 @@ import type { Authorship } from "../../../shared/ownership/authorship.ts";
 import { findAuthorship } from "../../../shared/ownership/authorship.ts";
 import { findUnsettledField } from "../../../shared/ownership/comparison/settling.ts";
 import { areControllers } from "../../../shared/ownership/controllers.ts";
+import { findExclusiveFieldPairs } from "../../../shared/ownership/fields/excludedFields.ts";
 import type { Leftover } from "../../../shared/ownership/fields/leftovers.ts";
+import { findLeftovers } from "../../../shared/ownership/fields/leftovers.ts";
 import type { Finding } from "../../../shared/ownership/finding.ts";
 import type { CommitHistory } from "../../../shared/ownership/history/model.ts";
 import { isEntryOfApplier } from "../../../shared/ownership/owners.ts";
@@ -25,6 +27,7 @@ import { getUpToDateLiveObject } from "../../../shared/ownership/snapshot.ts";
 import { valueAtPath } from "../../../shared/typed/atPath.ts";
 import { isInjectedValue } from "../rules/advice/force.ts";
 import { isTightenedAfterInstall } from "../rules/advice/installOnly.ts";
+import { excludedField } from "../rules/deployment/excludedField.ts";
 import { staysOutOfSync } from "../rules/deployment/staysOutOfSync.ts";
 import { lostItem } from "../rules/lists/lostItem.ts";
 import { replacesList } from "../rules/lists/replacesList.ts";
@@ -55,14 +58,17 @@ const disputeCodes: readonly string[] = [
   staysOutOfSync,
 ].map(({ code }) => code);
 
-/** Whether `findDispute` is worth asking. An invalid field is another manager's doing only if the finding names one. */
+/** The codes of refusals, which are another manager's doing only if the finding names one. */
+const refusalCodes: readonly string[] = [invalidField.code, excludedField.code];
+
+/** Whether `findDispute` is worth asking. */
 export function mayBeDisputed({ code, managers = [] }: Pick<Finding, "code"> & Partial<Pick<Finding, "managers">>): boolean {
-  return disputeCodes.includes(code) || (code === invalidField.code && managers.length > 0);
+  return disputeCodes.includes(code) || (refusalCodes.includes(code) && managers.length > 0);
 }
 
 /** Undefined if the finding is of another kind, or if no other manager is involved in it. Memoized. */
 export function findDispute(snapshot: Snapshot, { code, path }: Pick<Finding, "code" | "path">): Dispute | undefined {
-  if (!(disputeCodes.includes(code) || code === invalidField.code) || !snapshot.applier.decided) return undefined;
+  if (!(disputeCodes.includes(code) || refusalCodes.includes(code)) || !snapshot.applier.decided) return undefined;
   const disputes = getOrCompute(getDisputeCache(snapshot), snapshot.committed?.(), () => new Map());
   return getOrCompute(disputes, `${code} ${printPath(path)}`, () => [buildDispute(snapshot, code, path)])[0];
 }
@@ -79,6 +85,7 @@ function buildDispute(snapshot: Snapshot, code: string, path: FieldPath): Disput
   };
   if (firstLeftover !== undefined) {
     const managers = [...new Set(leftovers.map(({ owner }) => owner))];
+    if (code === excludedField.code) return toDispute("excluded", { ...readField(snapshot, path), managers });
     return toDispute("extra", { path, managers, live: firstLeftover.live, sent: undefined, certainty: { kind: "certain" } });
   }
   const changedKey = code === invalidField.code || code === editedByHand.code ? findChangedKey(snapshot, path) : undefined;
@@ -86,7 +93,7 @@ function buildDispute(snapshot: Snapshot, code: string, path: FieldPath): Disput
     const { live, owner } = changedKey.liveItem;
     return toDispute("changed-key", { ...readField(snapshot, changedKey.path), live, managers: [owner] });
   }
-  if (code === invalidField.code) return undefined;
+  if (refusalCodes.includes(code)) return undefined;
   if (code === lostItem.code) return toDispute("lost-item", readField(snapshot, path));
   if (code === staysOutOfSync.code && findUnsettledField(snapshot, path)?.cause !== "rewritten") return undefined;
   const contested = findContestedField(snapshot, path);
@@ -96,6 +103,10 @@ function buildDispute(snapshot: Snapshot, code: string, path: FieldPath): Disput
 }
 
 function listLeftoversOfFinding(snapshot: Snapshot, code: string, path: FieldPath): readonly Leftover[] {
+  if (code === excludedField.code) {
+    const pair = findExclusiveFieldPairs(snapshot).find((candidate) => equalPaths(candidate.path, path));
+    return pair === undefined ? [] : findLeftovers(snapshot).filter((leftover) => isAtOrBelow(leftover.path, pair.stays));
+  }
   if (code !== leftBehind.code && code !== editedByHand.code) return [];
   const groups = code === leftBehind.code ? groupLeftBehindFields(snapshot) : groupAddedFields(snapshot);
   return groups.find(([first]) => equalPaths(first.path, path)) ?? [];

@@ -22,11 +22,12 @@ export interface Dispute {
   /**
    * `conflict`: the apply fails. `overwrite`: it silently replaces their value. `extra`: the live object has fields that the file lacks.
    * `lost-item`: a client-side apply drops an item of the file. `changed-key`: the merge key of a list item was changed in the cluster.
+   * `excluded`: a live field that stays cannot be combined with the file's.
    */
-  readonly kind: "conflict" | "overwrite" | "extra" | "lost-item" | "changed-key";
+  readonly kind: "conflict" | "overwrite" | "extra" | "lost-item" | "changed-key" | "excluded";
   /** The field of the finding, with both values and the other managers. */
   readonly field: FieldConflict;
-  /** All fields of an `extra` dispute. Empty for the other kinds. */
+  /** All fields of an `extra` dispute, and the live field of an `excluded` one. Empty for the other kinds. */
   readonly leftovers: readonly Leftover[];
   readonly authorship: Authorship;
   readonly habit: WriterHabit;

@@ -17,7 +17,7 @@ import { getTypicalKind } from "../../../shared/ownership/managers.ts";
 import { isApplyEntryOf } from "../../../shared/ownership/owners.ts";
 import type { FieldConflict } from "../../../shared/ownership/predict.ts";
 import { findContestedField, predict } from "../../../shared/ownership/predict.ts";
-import { hasDeployedManifest } from "../../../shared/ownership/roles.ts";
+import { getManagerRole, hasDeployedManifest } from "../../../shared/ownership/roles.ts";
 import type { Snapshot } from "../../../shared/ownership/snapshot.ts";
 import { findInvalidFields } from "../../../shared/ownership/validation/invalidFields.ts";
 import { findDefaultOfLiveField } from "../../../shared/ownership/writes/defaults.ts";
@@ -69,6 +69,7 @@ const proposersByKind: Readonly<Record<Dispute["kind"], Proposers>> = {
   extra: extraFieldProposers,
   "lost-item": { "keep-mine": proposeServerSideApply },
   "changed-key": { "keep-mine": ({ field: { path } }) => [{ liveChange: { kind: "restore-key", path } }] },
+  excluded: { "keep-mine": proposeLiveRemoval, "take-over": proposeRetiringHolders },
 };
 
 const force: ApplyOption = { kind: "force" };
@@ -143,7 +144,8 @@ function proposeLeaving({ snapshot, field, habit }: Dispute): readonly Steps[] {
   const { path, managers, live } = field;
   if (live === undefined || !applier.decided) return [];
   // A restore's entry holds the field, but nothing behind it keeps the field up to date.
-  if (managers.every((owner) => isAnonymous(snapshot, owner))) return [];
+  // The same goes for an old entry of this very file.
+  if (managers.every((owner) => isAnonymous(snapshot, owner) || getManagerRole(snapshot, owner) === "own")) return [];
   const isFilledIn = isFilledByClusterIfOmitted(snapshot, path, managers) || isAtOrBelow(path, fieldPath("status"));
   const isRemovable = isFilledIn || (!hasItemsToKeep(snapshot, path) && !isNeededForCreation(snapshot, path));
   if (isRemovable && keepsLiveValueWithout(snapshot, field)) return [{ leaving: "removal" }];
@@ -167,13 +169,13 @@ function proposeTakeOver({ snapshot, kind, field, habit }: Dispute): readonly St
 }
 
 function proposeRemovingExtraFields(dispute: Dispute): readonly Steps[] {
-  const { snapshot, leftovers } = dispute;
-  if (leftovers.every(({ fate }) => fate !== "stays")) return [{}];
+  if (dispute.leftovers.every(({ fate }) => fate !== "stays")) return [{}];
   const defaultWrite = findDefaultToWrite(dispute);
-  return [
-    ...(defaultWrite === undefined ? [] : [{ writes: [defaultWrite] }]),
-    ...(planLiveRemoval(snapshot, leftovers) === undefined ? [] : [{ liveChange: { kind: "remove", leftovers } as const }]),
-  ];
+  return [...(defaultWrite === undefined ? [] : [{ writes: [defaultWrite] }]), ...proposeLiveRemoval(dispute)];
+}
+
+function proposeLiveRemoval({ snapshot, leftovers }: Dispute): readonly Steps[] {
+  return planLiveRemoval(snapshot, leftovers) === undefined ? [] : [{ liveChange: { kind: "remove", leftovers } }];
 }
 
 /** A written default undoes an edit by hand now, and after each repetition. An apply without force would conflict on it instead. */

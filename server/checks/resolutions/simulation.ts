@@ -7,13 +7,14 @@ import { predictUpdate } from "../../../shared/apply/predictUpdate.ts";
 import { memoize } from "../../../shared/fieldpath/collections.ts";
 import { equalValues } from "../../../shared/fieldpath/compare.ts";
 import type { FieldPath } from "../../../shared/fieldpath/pathElement.ts";
-import { pathsOverlap } from "../../../shared/fieldpath/pathElement.ts";
+import { equalPaths, pathsOverlap } from "../../../shared/fieldpath/pathElement.ts";
 import { hasAtOrBelow } from "../../../shared/fieldpath/set.ts";
 import type { Value } from "../../../shared/fieldpath/value.ts";
 import { hasChildren, isCollection, isList, isMap, isTruthy, mapValues } from "../../../shared/fieldpath/value.ts";
 import { toKeyPath } from "../../../shared/manifest/keyPaths.ts";
 import { valueAtKeyPath, withValueAtKeyPath } from "../../../shared/manifest/setValue.ts";
 import { findNotationDifferences } from "../../../shared/ownership/compareValues.ts";
+import { findExclusiveFieldPairs } from "../../../shared/ownership/fields/excludedFields.ts";
 import { findIgnoredField } from "../../../shared/ownership/fields/ignoredFields.ts";
 import { isCurrentEntry } from "../../../shared/ownership/fields/leftovers.ts";
 import { dropRefusedFields, findConflict, predict, withoutFields } from "../../../shared/ownership/predict.ts";
@@ -111,6 +112,7 @@ function reachesIntent({ kind, field, leftovers }: Dispute, proposal: Proposal, 
   const theirFields = kind === "extra" ? leftovers : [field];
   if (proposal.intent === "leave" || proposal.intent === "take-theirs")
     return proposal.resetsOnce === true || theirFields.every(({ path, live }) => hasValue(path, live));
+  if (kind === "excluded") return !findExclusiveFieldPairs(applied).some(({ path }) => equalPaths(path, field.path));
   if (kind === "extra") return leftovers.some(({ path, live }) => !hasValue(path, live));
   if (kind === "lost-item" || kind === "changed-key") return valueAtPath(objectAfter, field.path, applied.kind.type) !== undefined;
   // A fight leaves the file's value in place half of the time, and the server stores a zero value as nothing.
@@ -136,7 +138,7 @@ function playNextApply(dispute: Dispute, applied: Snapshot, state: ObjectState):
   const { kind, field, habit } = dispute;
   const isRetired = habit === "former" && dispute.authorship.changedBy !== "them";
   if (kind === "lost-item" || habit === "hand" || isRetired) return "holds";
-  if (!isContestedAfterRewrite(dispute, applied, state)) return "holds";
+  if (kind !== "excluded" && !isContestedAfterRewrite(dispute, applied, state)) return "holds";
   const rewrites = habit === "rewrites" || field.managers.some((owner) => classifyManager(applied, owner).revertsChanges === "yes");
   return rewrites ? "contested" : "contestedIfRewritten";
 }

@@ -182,6 +182,24 @@ Run "kubectl ownership resolve -f web.yaml --live live.json --field-manager ci -
   });
 });
 
+test("a value that was set by hand and excludes the file's valueFrom is removed by a command, and never by a recommendation", async () => {
+  const { runJson } = setUp(
+    `${manifest.replace("  replicas: 2\n", "")}        env:\n        - name: MODE\n          valueFrom: {configMapKeyRef: {name: web, key: mode}}\n`,
+    `metadata: {name: web, namespace: shop, uid: a1, resourceVersion: "7"}
+${live.replace(/ {2}replicas.*\n/, "").replace("app:2 # @kubectl-set=Update", "app:1 # @ci")}        env:
+        - name: MODE # @ci
+          value: debug # @kubectl-edit=Update
+`,
+  );
+  expect((await runJson("check")).findings[0]).toMatchObject({
+    code: "excluded-field",
+    resolutions: [{ intent: "keep-mine", recommended: false }],
+  });
+  const result = await runJson("resolve --choose valueFrom=keep-mine");
+  expect(result).toMatchObject({ steps: [{ kind: "command" }], succeeds: true });
+  expect(result.consequences).toContainEqual(expect.objectContaining({ before: "debug" }));
+});
+
 describe("a Secret", () => {
   const secret = "kind: Secret\nstringData: {password: planted-one, user: planted-two, token: planted-three}\n";
   const liveSecret = `data:

@@ -13,7 +13,8 @@ import type { Rule } from "../rule.ts";
  * gets `valueFrom` after somebody had set its `value` with `kubectl edit`. Writing null does not help, since that removes only what earlier
  * applies of this file set.
  *
- * What to do: if a former deployer holds the other field, [retire it](../former-deployers.md) with the finding's command. Otherwise change
+ * What to do: if a former deployer holds the other field, [retire it](../former-deployers.md) with the finding's command. Otherwise
+ * `kubectl ownership resolve` gives the command that removes the other field, if that can go alone. If not, change
  * both fields in the live object once with `kubectl patch` or `kubectl edit`, or have the other field removed where it comes from.
  */
 export const excludedField: Rule = {

@@ -116,10 +116,11 @@ async function leaveByRendering(choice: Choice, earlierTexts: TextsByPath): Prom
   if ("reason" in result) return { failure: result.reason };
   const { texts, textsBefore, keepsField, instruction, drawback, otherUnitNames } = result;
   const written: Proposal = keepsField ? { intent: proposal.intent, leaving: "ignore-rule" } : { ...proposal, leaving: "removal" };
+  const name = formatShortFieldPath(field.path);
   const fullInstruction = drawback === undefined ? instruction : `${instruction} (${drawback})`;
   return {
     proposal: written,
-    editText: `for ${formatShortFieldPath(field.path)}, ${fullInstruction}`,
+    editText: fullInstruction.startsWith("remove it ") ? fullInstruction.replace("it", () => name) : `for ${name}, ${fullInstruction}`,
     instruction: fullInstruction,
     ...(otherUnitNames.length > 0 && { hasSideEffects: true }),
     texts,

@@ -83,8 +83,7 @@ test.each([
   for (const flags of byFiles) expect(await planByCommand(root, flags), flags).toEqual(plan);
   // The editor tries resolutions only when fixes are requested.
   const findings = plan.findings.map(({ changedBy, resolutions, ...finding }) => finding);
-  for (const file of opened)
-    expect(await planInEditor(root, file), file).toEqual({ units: plan.units.map(({ recipe, ...unit }) => unit), findings });
+  for (const file of opened) expect(await planInEditor(root, file), file).toEqual({ ...plan, findings });
 });
 
 test("a single file of a base covers only its own objects", async () => {
@@ -118,7 +117,7 @@ describe.each([
 test("equal findings are printed once, with the other objects that have them", async () => {
   const staging = {
     "staging/kustomization.yaml": "resources: [../base]\nnamespace: staging\n",
-    "live/s.json": live("a", "ops", "Update", "staging"),
+    "live/s.json": live("a", "kubectl-edit", "Update", "staging"),
   };
   const { stdout } = await cli("check -f prod -f staging --live live", { cwd: folderWith({ ...tree, ...staging }).root });
   expect(stdout.match(/: error: |kubectl will answer/g)).toHaveLength(2);
