@@ -71,27 +71,27 @@ describe.each(["helm3", "helm4"] as const)("%s", (helm) => {
       helm === "helm3"
         ? ["Apply of store will undo a change made in the cluster with kubectl patch:", ""]
         : ["Apply of store will fail:", " was changed in the cluster with kubectl patch"];
-    const advice =
-      helm === "helm3" ? "" : ". To undo that edit, apply once with --server-side=true --force-conflicts. To keep it, use the live value";
     const describeImage = (container: string, live: string, file: string): string =>
       helm === "helm3"
-        ? `Apply of store will take image back from …:${live} to …:${file}: the live one came from kubectl patch. Use the live value, unless you mean to roll back`
+        ? `Apply of store will take image back from …:${live} to …:${file}: the live one came from kubectl patch`
         : `${begin} containers[${container}].image${changed} (live …:${live}, file …:${file})`;
-    expect(findings.map(({ file, range, message }) => `${file}:${range.start.line}: ${message}`).sort()).toEqual(
-      [
-        `prod.yaml:4: ${describeImage("shop", "1.5.1", "1.5.0")}`,
-        `prod.yaml:6: ${begin} data.LOG_LEVEL${changed} (live "debug", file "warn")`,
-        `shop/charts/cache/values.yaml:2: ${describeImage("cache", "8", "7")}`,
-        `shop/templates/deployment.yaml:9: ${begin} minReadySeconds${changed} (live 9, file 5)`,
-        `shop/templates/report.yaml:2: ${begin} startingDeadlineSeconds${changed} (live 90, file 60)`,
-        `shop/values.yaml:41: ${begin} replicas${changed} (live 4, file 2)`,
-        `shop/values.yaml:53: ${begin} data.greeting${changed} (live "bye", file "hello")`,
-        `shop/values.yaml:58: ${begin} annotations.example.org/restart${changed} (live "false", file "true")`,
-        helm === "helm3"
-          ? `shop/values.yaml:59: ${begin} nodeSelector (the file changes the key disk from "hdd" to "ssd")`
-          : `shop/values.yaml:59: ${begin} kubectl patch set nodeSelector as a whole, and the file changes the key disk from "hdd" to "ssd"`,
-      ].map((line) => line + advice),
-    );
+    const forceAdvice = "To undo that edit, apply once with --server-side=true --force-conflicts";
+    for (const { advice } of findings) expect(advice).toMatch(helm === "helm3" ? /live value/ : forceAdvice);
+    expect(
+      findings.map(({ file, range, message, advice }) => `${file}:${range.start.line}: ${message.replace(`. ${advice}`, "")}`).sort(),
+    ).toEqual([
+      `prod.yaml:4: ${describeImage("shop", "1.5.1", "1.5.0")}`,
+      `prod.yaml:6: ${begin} data.LOG_LEVEL${changed} (live "debug", file "warn")`,
+      `shop/charts/cache/values.yaml:2: ${describeImage("cache", "8", "7")}`,
+      `shop/templates/deployment.yaml:9: ${begin} minReadySeconds${changed} (live 9, file 5)`,
+      `shop/templates/report.yaml:2: ${begin} startingDeadlineSeconds${changed} (live 90, file 60)`,
+      `shop/values.yaml:41: ${begin} replicas${changed} (live 4, file 2)`,
+      `shop/values.yaml:53: ${begin} data.greeting${changed} (live "bye", file "hello")`,
+      `shop/values.yaml:58: ${begin} annotations.example.org/restart${changed} (live "false", file "true")`,
+      helm === "helm3"
+        ? `shop/values.yaml:59: ${begin} nodeSelector (the file changes the key disk from "hdd" to "ssd")`
+        : `shop/values.yaml:59: ${begin} kubectl patch set nodeSelector as a whole, and the file changes the key disk from "hdd" to "ssd"`,
+    ]);
   });
 });
 

@@ -78,7 +78,7 @@ describe.each(scenarios)("$title", (scenario) => {
     const saved = folderWith().write("saved.json", (await command("save")).stdout);
     const offline = await command("check", "-o", "json", "--live", saved);
     if (before !== undefined && text.includes("kind: Secret")) expect(offline.stdout).toContain("Secret values are not saved");
-    else expect(offline).toEqual(await command("check", "-o", "json"));
+    else expect(sortInsertedLines(offline)).toEqual(sortInsertedLines(await command("check", "-o", "json")));
   });
 
   test("the server answers as the scenario says", () => {
@@ -151,4 +151,15 @@ function fieldsOf(object: string | undefined): string | undefined {
   if (object === undefined) return undefined;
   const { metadata, ...rest } = JSON.parse(object) as ClusterObject;
   return JSON.stringify({ ...rest, metadata: { ...metadata, managedFields: undefined, resourceVersion: undefined } });
+}
+
+/** A saved object has sorted keys, so an edit that copies a live item writes its lines in another order. */
+function sortInsertedLines<Result extends { readonly stdout: string }>(result: Result): Result {
+  const sortLines = (text: string): readonly string[] =>
+    text
+      .split("\n")
+      .map((line) => line.replace(/^[ -]*/, ""))
+      .sort();
+  const report = JSON.parse(result.stdout, (key, value) => (key === "newText" ? sortLines(value) : value));
+  return { ...result, stdout: JSON.stringify(report, undefined, 2) };
 }

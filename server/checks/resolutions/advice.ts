@@ -87,6 +87,9 @@ export function listAdvisedIntents(dispute: Dispute, isAvailable: (intent: Inten
     if (kind === "extra") return isAvailable(intent);
     // A person or a deployer does not keep a field up to date, and a value that a program keeps writing is out of date soon.
     if (intent === "leave" && ["hand", "former", "deployer"].includes(habit) && isAvailable("take-theirs")) return false;
+    // A chart that has no value to set a field has none to remove it either.
+    const isRemoval = intent === "leave" && listProposals(dispute, intent)[0]?.leaving === "removal";
+    if (isRemoval && habit === "hand" && listProposals(dispute, "take-theirs").length > 0) return false;
     if (intent === "take-theirs" && ((habit === "rewrites" && !hasChildren(field.sent)) || isAvailable("merge"))) return false;
     // A list that the user has merged already loses all of its edits if it is copied, not only the one in doubt.
     const isMerged = authorship.hasOwnEdit && hasChildren(field.sent) && equalValues(authorship.merged ?? null, field.sent ?? null);

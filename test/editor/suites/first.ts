@@ -66,7 +66,7 @@ const tests = suite({
       assert.ok(input instanceof vscode.TabInputCustom);
       assert.match(`${input.viewType} ${input.uri.path}`, /^vscode\.markdown\.preview\.editor .*\/docs\/rules\/apply-conflict\.md$/);
     });
-    await eventually("its text", async () => assert.match(await webViewText(), /What to do: remove the field/));
+    await eventually("its text", async () => assert.match(await webViewText(), /What to do: run kubectl ownership resolve/));
     await picture("rule");
   },
 
