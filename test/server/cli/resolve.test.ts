@@ -228,6 +228,16 @@ describe("a Secret", () => {
     ]);
   });
 
+  test("a key that its controller writes again is an overwrite through stringData too, and no loss", async () => {
+    const { findings } = await setUp(secret, liveSecret.replaceAll("@rotator", "@external-secrets")).runJson("check");
+    const overwrite = {
+      code: "takes-over",
+      dataLoss: false,
+      resolutions: expect.arrayContaining([expect.objectContaining({ intent: "leave" })]),
+    };
+    expect(findings).toMatchObject([overwrite, overwrite]);
+  });
+
   test("fix --unowned removes the keys that the file would overwrite through stringData", async () => {
     const { run, read } = setUp(secret, liveSecret);
     await run("fix --unowned --write");

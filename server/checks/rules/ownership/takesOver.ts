@@ -6,7 +6,7 @@ import { classifyManager, isManualEdit } from "../../../../shared/ownership/role
 import type { Snapshot } from "../../../../shared/ownership/snapshot.ts";
 import { compareCollections, describeValueChange, explainEquivalentValues } from "../../../../shared/ownership/text/changeText.ts";
 import { formatOwnerNames, formatShortFieldPath } from "../../../../shared/ownership/words.ts";
-import { describeOverwrittenSecretKeys } from "../removals/lostSecretKeys.ts";
+import { describeOverwrittenSecretKeys, listOverwrittenCopies } from "../removals/lostSecretKeys.ts";
 import { describeReplacedSecret } from "../removals/replacedSecret.ts";
 import type { Rule } from "../rule.ts";
 import { locateConflict } from "./applyConflict.ts";
@@ -35,7 +35,7 @@ export const takesOver: Rule = {
     for (const finding of [...describeOverwrittenSecretKeys(snapshot), ...describeReplacedSecret(snapshot)]) report(finding);
     const { applier } = snapshot;
     const isClientSideApply = applier.decided && applier.with !== "server-side";
-    for (const conflict of listOverwrittenFields(snapshot)) {
+    for (const conflict of [...listOverwrittenFields(snapshot), ...listOverwrittenCopies(snapshot)]) {
       const { managers } = conflict;
       // Every client-side apply reverts manual edits; the edited-by-hand rule reports those.
       if (

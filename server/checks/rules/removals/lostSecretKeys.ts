@@ -1,12 +1,15 @@
 /** The findings of `removes-field` and `takes-over` for the keys of a Secret whose only copy may be in the cluster. */
 
 import { type FieldPath, fieldPath } from "../../../../shared/fieldpath/pathElement.ts";
-import { type Value, valueAt } from "../../../../shared/fieldpath/value.ts";
+import { has } from "../../../../shared/fieldpath/set.ts";
+import { isMap, stringAt, type Value, valueAt } from "../../../../shared/fieldpath/value.ts";
 import { hasPlaceholderAtOrBelow } from "../../../../shared/manifest/placeholders.ts";
+import { areControllers } from "../../../../shared/ownership/controllers.ts";
 import { isEntryAdoptedByApplier } from "../../../../shared/ownership/deployers.ts";
 import { isPartialManifest } from "../../../../shared/ownership/fields/droppedFields.ts";
 import { type Advice, adviseFieldRemoval } from "../../../../shared/ownership/finding.ts";
 import { getFinalApplyOutcome, isRecreatedByDeployer } from "../../../../shared/ownership/outcome.ts";
+import type { FieldConflict } from "../../../../shared/ownership/predict.ts";
 import { predict } from "../../../../shared/ownership/predict.ts";
 import { mergeStringDataIntoData } from "../../../../shared/ownership/secrets.ts";
 import { getUpToDateLiveObject, type Snapshot } from "../../../../shared/ownership/snapshot.ts";
@@ -36,19 +39,42 @@ export function describeOverwrittenSecretKeys(snapshot: Snapshot): readonly Rule
   });
 }
 
+/**
+ * The keys that the file overwrites through `stringData`, which no merge shows as taken from their controller. Unlike a filled key, such a
+ * value has a copy elsewhere, and comes back.
+ */
+export function listOverwrittenCopies(snapshot: Snapshot): readonly FieldConflict[] {
+  const { object, live } = snapshot;
+  const written = valueAt(object.value, "stringData");
+  if (object.kind !== "Secret" || !isMap(written) || live.state !== "live") return [];
+  const keys = [...written.keys()].flatMap((key) => {
+    const value = stringAt(live.live.object, "data", key);
+    const owners = live.live.managedFields.filter(({ fields }) => has(fields, fieldPath("data", key)));
+    return value === undefined || !areControllers(snapshot, owners) || owners.length === 0 ? [] : { key, value, owners };
+  });
+  return listChangedKeys(snapshot, keys).map(({ path, owners, value, sent }) => ({
+    path,
+    managers: owners,
+    live: value,
+    sent,
+    certainty: { kind: "certain" },
+  }));
+}
+
 interface ChangedKey extends FilledSecretKey {
   readonly sent: Value | undefined;
   /** That of the finding which the loss replaces: all of `data`, if none of it stays. */
   readonly path: FieldPath;
 }
 
-function listChangedKeys(snapshot: Snapshot): readonly ChangedKey[] {
+/** `keys` defaults to the filled keys of the live object. */
+function listChangedKeys(snapshot: Snapshot, keys?: readonly FilledSecretKey[]): readonly ChangedKey[] {
   const { applier, object, kind, live } = snapshot;
   if (object.kind !== "Secret" || !applier.decided || kind.schemaSource === "deduced" || isRecreatedByDeployer(snapshot)) return [];
   const { result } = predict(snapshot);
   if (result === undefined || getFinalApplyOutcome(snapshot).verdict === "refused") return [];
   const [sent, stored] = [object.value, result.object].map((value) => valueAt(mergeStringDataIntoData(value), "data"));
-  return listFilledSecretKeys(getUpToDateLiveObject(live)).flatMap((filled) => {
+  return (keys ?? listFilledSecretKeys(getUpToDateLiveObject(live))).flatMap((filled) => {
     const { key, value, owners } = filled;
     const isUnknown =
       findUnknownInputAffecting(snapshot, fieldPath("data", key)) !== undefined ||
