@@ -105,8 +105,9 @@ function mergeLists(merge: Merge, { path, base = [], file, live }: MergeInputs<V
   const takesLiveOrder = merge.proof === "applied" && !haveSameOrder(items, "base", "live") && haveSameOrder(items, "base", "file");
   if (holdsArguments(path)) {
     const takenChanges = items.filter((item) => valuesByItem.has(item) !== item.file >= 0);
-    // Only a self-contained `--flag=value` can be inserted among arguments, or taken out.
-    const isSelfContained = (item: ItemIndexes): boolean => /^-[\w.-]+=/.test(String(live[item.live] ?? file[item.file]));
+    // Only a self-contained flag can be inserted among arguments, or taken out. A bare one is, if no argument could be its value.
+    const hasOnlyFlags = [...base, ...file, ...live].every((argument) => /^--?[a-z]/i.test(String(argument)));
+    const isSelfContained = (item: ItemIndexes): boolean => hasOnlyFlags || /^-[\w.-]+=/.test(String(live[item.live] ?? file[item.file]));
     if (takesLiveOrder || !takenChanges.every(isSelfContained)) return undefined;
   }
   const dropsLiveOrder = !takesLiveOrder && !haveSameOrder(items, "base", "live") && !haveSameOrder(items, "file", "live");

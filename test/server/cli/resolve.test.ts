@@ -278,3 +278,28 @@ spec:
   );
   expect(readFileSync(path.join(root, "apps/web.yaml"), "utf8")).toBe(text);
 });
+
+test("making kubectl forget one field does not forget another that the user removed and a former deployer shares", async () => {
+  const spec = { paused: true, replicas: 2, minReadySeconds: 5, revisionHistoryLimit: 3, progressDeadlineSeconds: 60 };
+  const { root } = setUp(
+    "kind: Deployment\nspec:\n  replicas: 2\n  paused: true\n  revisionHistoryLimit: 3\n  progressDeadlineSeconds: 60\n",
+    `metadata:
+  name: web
+  namespace: shop
+  annotations:
+    kubectl.kubernetes.io/last-applied-configuration: '${JSON.stringify({ spec })}' # @kubectl-client-side-apply=Update
+spec:
+  replicas: 5 # @kube-controller-manager=Update/scale
+  paused: true # @kubectl-client-side-apply=Update @argocd-controller
+  revisionHistoryLimit: 3 # @kubectl-client-side-apply=Update @argocd-controller
+  progressDeadlineSeconds: 60 # @kubectl-client-side-apply=Update @argocd-controller
+  minReadySeconds: 5 # @kubectl-client-side-apply=Update @argocd-controller
+`,
+  );
+  const line =
+    "resolve -f web.yaml --live live.json --apply-with client-side --field-manager kubectl-client-side-apply --choose replicas=leave -o json";
+  const { stdout, stderr } = await cli(line, { cwd: root });
+  expect(stdout, stderr).not.toBe("");
+  const { consequences } = JSON.parse(stdout);
+  expect(consequences).toContainEqual(expect.objectContaining({ text: "deletes minReadySeconds (5)" }));
+});

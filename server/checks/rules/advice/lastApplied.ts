@@ -2,6 +2,7 @@
  * The command that edits kubectl's last-applied annotation, so that the next client-side apply leaves some fields alone.
  * Invariant: a clipboard holds one command, so each command covers all that its object needs now, and can be run twice.
  */
+
 import { lastAppliedAnnotation } from "../../../../shared/apply/lastApplied.ts";
 import { memoize } from "../../../../shared/fieldpath/collections.ts";
 import { printJson } from "../../../../shared/fieldpath/json.ts";
@@ -16,7 +17,7 @@ import { findDroppedFields, type RemovedField } from "../../../../shared/ownersh
 import type { AdvisedCommand } from "../../../../shared/ownership/finding.ts";
 import { readLastAppliedObject } from "../../../../shared/ownership/owners.ts";
 import { listOverwrittenFields, withoutFields } from "../../../../shared/ownership/predict.ts";
-import { areAllAutomaticWriters, isManualEdit } from "../../../../shared/ownership/roles.ts";
+import { areAllAutomaticWriters, hasDeployedManifest, isManualEdit } from "../../../../shared/ownership/roles.ts";
 import type { Snapshot } from "../../../../shared/ownership/snapshot.ts";
 import { createMergeKeyTests, createPatchOperation } from "../../../../shared/ownership/text/kubectlCommands.ts";
 import { lastAppliedPinsResourceVersion } from "../../../../shared/ownership/validation/stateRefusals.ts";
@@ -61,9 +62,11 @@ function predictLastApplied(snapshot: Snapshot, paths: readonly FieldPath[]): Va
 
 /** Whether a client-side apply removes a field only because it once sent it, although a program has taken all of it over since. */
 export function isLeftToOwner(snapshot: Snapshot, { path, others }: Pick<RemovedField, "path" | "others">): boolean {
+  // A former deployer only shares what this manifest once had, so the user's removal of such a field must still arrive.
+  const programs = others.filter((entry) => !hasDeployedManifest(snapshot, entry));
   const isTakenOver = (at: FieldPath, value: Value | undefined): boolean => {
     if (isMap(value) && value.size > 0) return [...value].every(([name, child]) => isTakenOver([...at, field(name)], child));
-    return value !== undefined && !(isList(value) && value.length > 0) && others.some(({ fields }) => hasAtOrBelow(fields, at));
+    return value !== undefined && !(isList(value) && value.length > 0) && programs.some(({ fields }) => hasAtOrBelow(fields, at));
   };
   const { applier, kind } = snapshot;
   if (!applier.decided || applier.with !== "client-side" || path.at(-1)?.kind !== "field" || isManualEdit(snapshot, others)) return false;

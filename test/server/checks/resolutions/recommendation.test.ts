@@ -102,3 +102,12 @@ describe("an atomic list", () => {
     );
   });
 });
+
+test.each([
+  ["no argument could be its value", "--port=80", "merge"],
+  ["it could take the next argument as its value", "serve", undefined],
+])("a bare flag that a program added to the arguments, where %s", (_, last, intent) => {
+  const place = (value: string) => `spec:\n  template:\n    spec:\n      containers:\n      - name: app\n        args: ${value}`;
+  const history = { base: `[${last}]`, mine: `[${last}, --zone=a]`, theirs: `[--verbose, ${last}]`, owners: "@tuner=Update" };
+  expect(judge({ kind: "Deployment", place, ...history }).recommended).toBe(intent);
+});
