@@ -9,12 +9,13 @@ import { lastAppliedAnnotation } from "../../apply/lastApplied.ts";
 import type { ManagedFieldsEntry } from "../../apply/model.ts";
 import { stripMeta } from "../../apply/stripMeta.ts";
 import { memoize } from "../../fieldpath/collections.ts";
+import { equalValues } from "../../fieldpath/compare.ts";
 import { type FieldPath, field, fieldPath } from "../../fieldpath/pathElement.ts";
 import { childAt, difference, fieldSetFromPaths, hasAtOrBelow, isEmpty, iteratePaths, leaves } from "../../fieldpath/set.ts";
 import { isList, isMap, stringAt, type Value, valueAt } from "../../fieldpath/value.ts";
 import { isBuiltInKind } from "../../schema/bundled.ts";
 import type { SchemaType } from "../../schema/model.ts";
-import { valueAtPath } from "../../typed/atPath.ts";
+import { listValueChildren, typeAtPath, valueAtPath } from "../../typed/atPath.ts";
 import { mergeValidatedValues } from "../../typed/merge.ts";
 import { extractItems } from "../../typed/remove.ts";
 import { computeFieldSet } from "../../typed/toFieldSet.ts";
@@ -62,8 +63,22 @@ export const getNormalizedSentObject: (snapshot: Snapshot) => Value = memoize((s
   if (!isNormalizedByDeployer(snapshot)) return sentObject;
   const normalizedObject = normalizeAsGoClientSends(convertMaskedStringData(sentObject), snapshot.kind.type);
   const portsPath = portsPathsByKind.get(snapshot.object.kind);
-  return portsPath === undefined ? normalizedObject : addPortProtocols(normalizedObject, portsPath);
+  return portsPath === undefined ? normalizedObject : addResetTargetPorts(snapshot, addPortProtocols(normalizedObject, portsPath));
 });
+
+/** A Service port's Go type cannot omit `targetPort`, so Flux sends a zero, which resets another live target to the port's own number. */
+function addResetTargetPorts({ object, live, kind }: Snapshot, sentObject: Value): Value {
+  if (object.kind !== "Service" || live.state !== "live") return sentObject;
+  const portsPath = fieldPath("spec", "ports");
+  const children = listValueChildren(valueAtPath(sentObject, portsPath, kind.type), typeAtPath(kind.type, portsPath));
+  const ports = children.map(({ element, value: port }) => {
+    const number = valueAt(port, "port") ?? null;
+    const liveTarget = valueAtPath(live.live.object, [...portsPath, element, field("targetPort")], kind.type);
+    const isReset = isMap(port) && !port.has("targetPort") && liveTarget !== undefined && !equalValues(liveTarget, number);
+    return isReset ? new Map(port).set("targetPort", number) : port;
+  });
+  return ports.some((port, index) => port !== children[index]?.value) ? setNestedValue(sentObject, ["spec", "ports"], ports) : sentObject;
+}
 
 const podPortsPath = ["spec", "containers", "ports"];
 

@@ -1,6 +1,7 @@
 /** Which resolution the evidence recommends. The base is given as Helm's release, the best evidence there is. */
 import { describe, expect, test } from "vitest";
 import { parse } from "yaml";
+import { listSimulatedFixes } from "../../../../server/checks/fixes/fixes.ts";
 import { findDispute } from "../../../../server/checks/resolutions/dispute.ts";
 import { intents } from "../../../../server/checks/resolutions/model.ts";
 import { listProposals } from "../../../../server/checks/resolutions/proposals.ts";
@@ -110,4 +111,26 @@ test.each([
   const place = (value: string) => `spec:\n  template:\n    spec:\n      containers:\n      - name: app\n        args: ${value}`;
   const history = { base: `[${last}]`, mine: `[${last}, --zone=a]`, theirs: `[--verbose, ${last}]`, owners: "@tuner=Update" };
   expect(judge({ kind: "Deployment", place, ...history }).recommended).toBe(intent);
+});
+
+test.each([
+  ["manager=ci force=on", true],
+  ["manager=kustomize-controller force=on", false],
+])("a port's target can be left to its writer only if the deployer can omit it: %s", (applier, isOffered) => {
+  const [snapshot] = readFixture(`//- manifest ${applier}
+kind: Service
+spec:
+  ports:
+    - {port: 90, targetPort: 91}
+//- live
+spec:
+  ports:
+    - port: 90 # @dns-operator=Update
+      protocol: TCP # @dns-operator=Update
+      targetPort: 92 # @dns-operator=Update
+`).snapshots;
+  const finding = snapshot && checkSnapshot(snapshot).find(({ code }) => code === "takes-over");
+  if (snapshot === undefined || finding === undefined) throw new Error("the fixture overwrites nothing");
+  expect(listSimulatedFixes({ ...finding, snapshot }).some(({ id }) => id === "drop-field")).toBe(isOffered);
+  expect(finding.advice?.includes("remove the line")).toBe(isOffered);
 });
