@@ -222,7 +222,7 @@ function describeObstacles({ dispute, failures }: Speech, stated: readonly Inten
   const narrowingAdvice = adviseNarrowingIgnoreRule(snapshot, field.path);
   if (narrowingAdvice !== undefined) return [narrowingAdvice];
   const writingFailure = failures?.get("take-theirs");
-  if (habit !== "rewrites" && writingFailure !== undefined) return [`No edit keeps the live value: ${writingFailure}`];
+  if (habit !== "rewrites" && writingFailure !== undefined) return [`No safe edit was found to keep the live value: ${writingFailure}`];
   if (habit === "controller" && !hasChildren(field.sent)) return [reconfiguration];
   if (habit !== "rewrites") return [];
   const leavingFailure = failures?.get("leave");

@@ -117,7 +117,8 @@ describe.each([
 test("equal findings are printed once, with the other objects that have them", async () => {
   const staging = {
     "staging/kustomization.yaml": "resources: [../base]\nnamespace: staging\n",
-    "live/s.json": live("a", "kubectl-edit", "Update", "staging"),
+    "live/a.json": live("a", "ops", "Update"),
+    "live/s.json": live("a", "ops", "Update", "staging"),
   };
   const { stdout } = await cli("check -f prod -f staging --live live", { cwd: folderWith({ ...tree, ...staging }).root });
   expect(stdout.match(/: error: |kubectl will answer/g)).toHaveLength(2);
