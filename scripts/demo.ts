@@ -1,5 +1,6 @@
 /** `npm run demo`. It is bundled first, which takes a fraction of the time that Node needs to load the sources one by one. */
-import { readFileSync } from "node:fs";
+import { cpSync, mkdtempSync, readFileSync, realpathSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
 import path from "node:path";
 import { stripVTControlCharacters, styleText } from "node:util";
 import { defaultCheckOptions } from "../server/cli/arguments.ts";
@@ -10,7 +11,11 @@ import { openSession } from "../server/editor/session/openSession.ts";
 import { createLineIndex } from "../shared/manifest/lineIndex.ts";
 import { composeCommandLine } from "../shared/ownership/text/kubectlCommands.ts";
 
-const root = path.resolve(import.meta.dirname, "..");
+/** The examples are copied out of this repository, whose test data would be indexed and whose commits would count as their history. */
+const root = realpathSync(mkdtempSync(path.join(tmpdir(), "field-ownership-demo-")));
+process.once("exit", () => rmSync(root, { recursive: true, force: true }));
+cpSync(path.resolve(import.meta.dirname, "../examples"), path.join(root, "examples"), { recursive: true });
+
 const files = ["storefront", "settings", "network-policy", "order-webhook"].map((name) => `examples/shop/${name}.yaml`);
 
 /** The fields that are hovered, each found by its first occurrence in the file. */
