@@ -72,7 +72,7 @@ function listItemEdits(source: EditedSource, list: ListNode, wanted: ValueList):
     return buildEntryRemovalEdits(source.text, list, new Set(list.entries.filter((_, index) => removedIndexes.includes(index))));
   const edit = buildListRewriteEdit(source, list, wanted);
   if (edit !== undefined) return [edit];
-  // Printed anew, the list would lose its comments.
+  // Reprinting the list would lose its comments.
   return /\s#/.test(source.text.slice(list.start, list.end)) ? [] : undefined;
 }
 

@@ -8,7 +8,7 @@ import { listEarlierValues, readStoredValue } from "./history/earlierVersions.ts
 import { findFieldBase, isSameValue, readRecordedManifest } from "./history/fieldBase.ts";
 import { getUpToDateLiveObject, type Snapshot } from "./snapshot.ts";
 import { type CollectionChanges, compareCollections, type FieldValueChange } from "./text/changeText.ts";
-import { type BaseProof, type MergeResult, mergeThreeWays, pairItems } from "./writes/threeWayMerge.ts";
+import { type BaseProof, type MergeResult, maxPairedItems, mergeThreeWays, pairItems } from "./writes/threeWayMerge.ts";
 
 export { listEarlierValues, readRecordedManifest };
 
@@ -59,13 +59,10 @@ function findMergeBase(snapshot: Snapshot, { path, live, sent }: FieldValueChang
   return { base: closest?.base ?? null, proof: closest?.fits ? "likely" : "none" };
 }
 
-/** Items are paired in quadratic time. */
-const maxMergedItems = 500;
-
 function isTooLargeToMerge(value: Value | undefined): boolean {
   if (!isList(value) && !isMap(value)) return false;
   const children = [...value.values()];
-  return children.length > maxMergedItems || children.some(isTooLargeToMerge);
+  return children.length > maxPairedItems || children.some(isTooLargeToMerge);
 }
 
 /** A list's items, or a map's entries as named items. */

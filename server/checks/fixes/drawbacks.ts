@@ -1,10 +1,10 @@
 /** Finds why a user might regret a fix that ends its finding. A fix with a drawback says so in its title and is listed after the others. */
 
 import { equalValues } from "../../../shared/fieldpath/compare.ts";
-import { findNotationDifferences } from "../../../shared/ownership/compareValues.ts";
 import { hasOwnChange, mergeWithLiveValue } from "../../../shared/ownership/mergeBase.ts";
 import { getFinalApplyOutcome } from "../../../shared/ownership/outcome.ts";
 import { getUpToDateLiveObject, type Snapshot } from "../../../shared/ownership/snapshot.ts";
+import { isStoredAs } from "../../../shared/ownership/writes/threeWayMerge.ts";
 import { valueAtPath } from "../../../shared/typed/atPath.ts";
 import type { Outcome } from "../resolutions/simulation.ts";
 import type { FindingToFix, Fix, FixDrawback, OfferedFix } from "./fix.ts";
@@ -72,10 +72,7 @@ function discardsOwnChange({ snapshot, code, path }: FindingToFix, { resolution 
   const fixed = valueAtPath(after.object.value, path, type);
   const change = { path, live, sent };
   const keepsEdit =
-    fixed !== undefined &&
-    (equalValues(fixed, sent) ||
-      findNotationDifferences(snapshot, path, fixed, sent) !== undefined ||
-      equalValues(fixed, mergeWithLiveValue(snapshot, change) ?? sent));
+    fixed !== undefined && (isStoredAs(snapshot, path, sent, fixed) || equalValues(fixed, mergeWithLiveValue(snapshot, change) ?? sent));
   return !keepsEdit && hasOwnChange(snapshot, change);
 }
 

@@ -10,7 +10,7 @@ import type { DifferingField } from "../../../shared/ownership/fields/valueDiffe
 import { getItemDisplayName } from "../../../shared/ownership/text/changeText.ts";
 import { shortenDifferingValues } from "../../../shared/ownership/text/differingText.ts";
 import { formatShortFieldPath, formatShortValue } from "../../../shared/ownership/words.ts";
-import { pairItems } from "../../../shared/ownership/writes/threeWayMerge.ts";
+import { maxPairedItems, pairItems } from "../../../shared/ownership/writes/threeWayMerge.ts";
 
 /** Such as "changes replicas from 5 to 3", or "changes backends: removes canary; stable.weight from 90 to 100". */
 export function describeDifference({ path, before, after }: DifferingField): string {
@@ -29,8 +29,6 @@ export function describeDifference({ path, before, after }: DifferingField): str
 }
 
 const maxInnerChanges = 6;
-/** Items are paired in quadratic time. */
-const maxPairedItems = 500;
 
 /** The short name of a label of the pod template would read like that of the object's own. */
 export function nameField(path: FieldPath): string {

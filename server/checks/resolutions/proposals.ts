@@ -8,7 +8,6 @@ import { equalValues } from "../../../shared/fieldpath/compare.ts";
 import { fieldPath, isAtOrBelow } from "../../../shared/fieldpath/pathElement.ts";
 import { isCollection } from "../../../shared/fieldpath/value.ts";
 import type { FieldValueWrite } from "../../../shared/manifest/writeValues.ts";
-import { findNotationDifferences } from "../../../shared/ownership/compareValues.ts";
 import { hasItemsToKeep, isNeededForCreation } from "../../../shared/ownership/controllers.ts";
 import { findDroppedFields, isPartialManifest, keepsLiveValueIfOmitted } from "../../../shared/ownership/fields/droppedFields.ts";
 import { findExclusiveFieldPairs } from "../../../shared/ownership/fields/excludedFields.ts";
@@ -21,6 +20,7 @@ import { getManagerRole, hasDeployedManifest } from "../../../shared/ownership/r
 import type { Snapshot } from "../../../shared/ownership/snapshot.ts";
 import { findInvalidFields } from "../../../shared/ownership/validation/invalidFields.ts";
 import { findDefaultOfLiveField } from "../../../shared/ownership/writes/defaults.ts";
+import { isStoredAs } from "../../../shared/ownership/writes/threeWayMerge.ts";
 import { toWrittenPath } from "../fixes/keepLive/writeLiveValue.ts";
 import { keepsLiveValue, withoutManifestFields } from "../fixes/leaveField.ts";
 import { hasPendingEdit } from "../rules/advice/ignoreRule.ts";
@@ -132,8 +132,7 @@ function proposeMerge(dispute: Dispute): readonly Steps[] {
   if (merged === undefined || live === undefined || sent === undefined) return [];
   if (snapshot.object.hasMaskedValues || isFilledByClusterIfOmitted(snapshot, path, managers)) return [];
   // A merge that only spells out the server's defaults takes nothing from anyone.
-  const isMine = equalValues(merged, sent) || findNotationDifferences(snapshot, path, merged, sent) !== undefined;
-  if (isMine || equalValues(merged, live)) return [];
+  if (isStoredAs(snapshot, path, sent, merged) || equalValues(merged, live)) return [];
   const writes = [{ path, value: merged }];
   return [kind === "conflict" ? { writes, options: [force] } : { writes }];
 }

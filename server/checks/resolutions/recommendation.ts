@@ -34,8 +34,7 @@ function listDecidedIntents(dispute: Dispute): readonly Intent[] {
   const { snapshot, kind, field, authorship, habit } = dispute;
   if (kind === "lost-item") return ["keep-mine"];
   if (kind === "changed-key") return [];
-  if (kind === "excluded") return hasStoppedDeploying(dispute) ? ["take-over"] : [];
-  if (kind === "extra") return hasStoppedDeploying(dispute) ? ["take-over"] : [];
+  if (kind === "extra" || kind === "excluded") return hasStoppedDeploying(dispute) ? ["take-over"] : [];
   if (findForceObstacle(dispute) !== undefined || advisePlatformOptOut(snapshot, field.managers) !== undefined) return [];
   // Only the user knows whether the new name is meant as a move.
   if (findFormerManagerName(dispute) !== undefined) return [];

@@ -7,13 +7,12 @@ import { predictUpdate } from "../../../shared/apply/predictUpdate.ts";
 import { memoize } from "../../../shared/fieldpath/collections.ts";
 import { equalValues } from "../../../shared/fieldpath/compare.ts";
 import type { FieldPath } from "../../../shared/fieldpath/pathElement.ts";
-import { equalPaths, pathsOverlap } from "../../../shared/fieldpath/pathElement.ts";
+import { endsInMergeKey, equalPaths, pathsOverlap } from "../../../shared/fieldpath/pathElement.ts";
 import { hasAtOrBelow } from "../../../shared/fieldpath/set.ts";
 import type { Value } from "../../../shared/fieldpath/value.ts";
 import { hasChildren, isCollection, isList, isMap, isTruthy, mapValues } from "../../../shared/fieldpath/value.ts";
 import { toKeyPath } from "../../../shared/manifest/keyPaths.ts";
 import { valueAtKeyPath, withValueAtKeyPath } from "../../../shared/manifest/setValue.ts";
-import { findNotationDifferences } from "../../../shared/ownership/compareValues.ts";
 import { findExclusiveFieldPairs } from "../../../shared/ownership/fields/excludedFields.ts";
 import { findIgnoredField } from "../../../shared/ownership/fields/ignoredFields.ts";
 import { isCurrentEntry } from "../../../shared/ownership/fields/leftovers.ts";
@@ -25,6 +24,7 @@ import { getUpToDateLiveObject } from "../../../shared/ownership/snapshot.ts";
 import { findMistypedPlaceholders } from "../../../shared/ownership/validation/schemaProblems.ts";
 import type { ObjectState } from "../../../shared/ownership/writes/stateAfter.ts";
 import { predictSettledState } from "../../../shared/ownership/writes/stateAfter.ts";
+import { isStoredAs } from "../../../shared/ownership/writes/threeWayMerge.ts";
 import { valueAtPath } from "../../../shared/typed/atPath.ts";
 import { toWrittenPath, withLiveValue } from "../fixes/keepLive/writeLiveValue.ts";
 import { breaksObjectCreation, causesNewFailure } from "../fixes/simulate.ts";
@@ -33,9 +33,6 @@ import type { Dispute, LaterEdit, NextApply, Proposal } from "./model.ts";
 import { replaceLiveObject } from "./steps.ts";
 
 export interface Outcome {
-  /** The apply that was played. Conflicts that the steps leave open are set aside in it. */
-  readonly applied: Snapshot;
-  readonly objectAfter: Value;
   readonly nextApply: NextApply;
   readonly laterEdit: LaterEdit;
 }
@@ -57,8 +54,6 @@ export function simulateResolution(dispute: Dispute, proposal: Proposal, prepare
     return { failure: "the object could not be created on an empty cluster" };
   if (!reachesIntent(dispute, proposal, applied, state.object)) return { failure: "the apply would not end with that value" };
   return {
-    applied,
-    objectAfter: state.object,
     get nextApply() {
       return playNextApply(dispute, applied, state);
     },
@@ -81,9 +76,7 @@ export const setConflictsAside: (snapshot: Snapshot) => Snapshot = memoize((snap
 
 /** An item cannot do without its merge key, so it stands for it. */
 function widenToKeyedItem(path: FieldPath): FieldPath {
-  const [parent, last] = [path.at(-2), path.at(-1)];
-  const isMergeKey = parent?.kind === "key" && last?.kind === "field" && parent.keys.some(({ name }) => name === last.name);
-  return isMergeKey ? path.slice(0, -1) : path;
+  return endsInMergeKey(path) ? path.slice(0, -1) : path;
 }
 
 /** The snapshot whose manifest agrees with the live object at these paths. */
@@ -107,7 +100,7 @@ function reachesIntent({ kind, field, leftovers }: Dispute, proposal: Proposal, 
   const hasValue = (path: FieldPath, value: Value | undefined): boolean => {
     const stored = valueAtPath(objectAfter, path, applied.kind.type);
     if (stored === undefined || value === undefined) return stored === value;
-    return equalValues(stored, value) || findNotationDifferences(applied, path, stored, value) !== undefined;
+    return isStoredAs(applied, path, value, stored);
   };
   const theirFields = kind === "extra" ? leftovers : [field];
   if (proposal.intent === "leave" || proposal.intent === "take-theirs")

@@ -6,14 +6,13 @@ import { printJson } from "../../../shared/fieldpath/json.ts";
 import { equalPaths } from "../../../shared/fieldpath/pathElement.ts";
 import { printPath } from "../../../shared/fieldpath/printPath.ts";
 import type { Value } from "../../../shared/fieldpath/value.ts";
-import { someString } from "../../../shared/fieldpath/value.ts";
 import { applyEdits } from "../../../shared/manifest/applyEdits.ts";
 import type { Position } from "../../../shared/manifest/lineIndex.ts";
 import { createLineIndex } from "../../../shared/manifest/lineIndex.ts";
 import type { ObjectKey, TextEdit } from "../../../shared/manifest/model.ts";
 import { shiftEdits } from "../../../shared/manifest/model.ts";
-import { describeMaskTokens } from "../../../shared/ownership/secrets.ts";
 import { capitalize } from "../../../shared/ownership/words.ts";
+import { holdsMaskedValue } from "../../checks/fixes/public.ts";
 import type { Consequence } from "../../checks/resolutions/public.ts";
 import type { FileEdits, Preview, Resolution } from "../../unit/types/public.ts";
 import { toOneBased } from "../reports/annotations.ts";
@@ -103,8 +102,7 @@ export function toJsonConsequence(object: ObjectKey, { category, path, change, t
   const { apiVersion, kind, namespace, name } = object;
   const summary = { category, object: { apiVersion, kind, namespace, name }, text };
   if (change === undefined) return summary;
-  const isHidden = (value: Value): boolean =>
-    equalPaths(path, lastAppliedPath) || someString(value, (part) => describeMaskTokens(part, () => "") !== part);
+  const isHidden = (value: Value): boolean => equalPaths(path, lastAppliedPath) || holdsMaskedValue({ path, live: value });
   const toJson = (value: Value | undefined): unknown => (value === undefined || isHidden(value) ? undefined : JSON.parse(printJson(value)));
   return { ...summary, path: printPath(path), before: toJson(change.before), after: toJson(change.after) };
 }

@@ -189,6 +189,9 @@ function mayHaveReplacedOneItem(items: readonly ItemIndexes[], base: ValueList):
   return lostItems.some((item) => (isMap(base[item.base]) ? fileAdds || liveAdds : fileAdds && liveAdds));
 }
 
+/** The longest list for `pairItems`, which takes quadratic time. */
+export const maxPairedItems = 500;
+
 /** Maps the indexes of `items` to those of their counterparts: equal items first, then items that only gained fields, then equal names. */
 export function pairItems(
   items: ValueList,

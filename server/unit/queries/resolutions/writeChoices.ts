@@ -7,7 +7,6 @@ import { applyEdits } from "../../../../shared/manifest/applyEdits.ts";
 import { shiftEdits } from "../../../../shared/manifest/model.ts";
 import { formatFieldPaths } from "../../../../shared/ownership/text/groupByAncestor.ts";
 import { formatList, formatShortFieldPath } from "../../../../shared/ownership/words.ts";
-import { valueAtPath } from "../../../../shared/typed/atPath.ts";
 import { buildLiveValueEdits } from "../../../checks/fixes/public.ts";
 import type { Proposal, SimulationFailure } from "../../../checks/resolutions/public.ts";
 import type { UnitBuild } from "../../builds/fileUnits.ts";
@@ -90,13 +89,10 @@ function editPlainFile(choice: Choice, texts: TextsByPath): TextChange | Simulat
 
 async function writeByRendering(choice: Choice, build: UnitBuild, earlierTexts: TextsByPath): Promise<TextChange | SimulationFailure> {
   const { proposal, dispute, object } = choice;
-  const { snapshot, field } = dispute;
+  const { snapshot } = dispute;
   const { context } = object.scope;
   const objectIndex = build.file.parts.indexOf(object.located.yamlDocument);
-  const targets = (proposal.writes ?? []).map(({ path, value }) => {
-    const sent = valueAtPath(snapshot.object.value, path, snapshot.kind.type);
-    return { snapshot, objectIndex, field: { path, live: value, sent, managers: field.managers, isMoving: false } };
-  });
+  const targets = (proposal.writes ?? []).map(({ path, value }) => ({ snapshot, objectIndex, field: { path, live: value } }));
   const fileAt = (path: string, text: string): OpenFile => findSourceFile(context, path, text);
   const { results, texts, textsBefore } = await keepLiveValues({ analysis: context.analysis, build, fileAt, earlierTexts }, targets);
   const refusal = results.find((result) => "reason" in result);
