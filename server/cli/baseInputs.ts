@@ -1,4 +1,4 @@
-/** Reads what the command line names in the revision of `--base` or `--changed-since`. */
+/** Opens the revision of `--base` or `--changed-since`, and reads there what the command line names. */
 
 import path from "node:path";
 import {
@@ -7,16 +7,17 @@ import {
   findRepositoryRoot,
   isWithin,
   listSubmodules,
+  openRevision,
   pathExistsSync,
   toMountPath,
   toWorkingTreePath,
 } from "../io/files/public.ts";
-import type { BaseOfChange, InputFileText } from "../unit/types/public.ts";
+import type { BaseOfChange } from "../unit/types/public.ts";
 import type { CheckOptions } from "./arguments.ts";
-import type { BaseRevisions } from "./baseRevisions.ts";
 import { splitAtCommas } from "./inputs.ts";
+import { findMergeTarget } from "./mergeCommit.ts";
 import type { CliEnvironment } from "./model.ts";
-import { readCheckInputs, searchInputsAgain } from "./subject.ts";
+import { readCheckInputs } from "./subject.ts";
 
 interface OpenBase extends BaseOfChange {
   /** The revision as messages name it. */
@@ -25,8 +26,6 @@ interface OpenBase extends BaseOfChange {
   hadProblem(problem: string): boolean;
   /** Whether `-f` names the file, or a folder in which it is or was found. */
   isInScope(file: string): boolean;
-  /** Searches for the inputs with other folders left out, which are given as paths in the working tree. */
-  searchAgain(skippedFolders: ReadonlySet<string>): Promise<readonly InputFileText[]>;
   close(): void;
 }
 
@@ -44,7 +43,6 @@ export async function openBase(
   options: CheckOptions,
   repositoryRoots: readonly string[],
   environment: CliEnvironment,
-  { revisions, skippedFolders }: { readonly revisions: BaseRevisions; readonly skippedFolders: ReadonlySet<string> },
 ): Promise<OpenBase | { readonly problem: string } | undefined> {
   const ref = options.base ?? options.changedSince;
   if (ref === undefined) return undefined;
@@ -52,11 +50,13 @@ export async function openBase(
   const [root, ...otherRoots] = repositoryRoots;
   if (root === undefined || otherRoots.length > 0) return fail("the inputs must be files of one Git repository");
   const env = { ...process.env, ...environment.variables };
-  const opened = await revisions.open(root, ref);
-  if ("problem" in opened) return fail(opened.problem);
-  const { revision } = opened;
-  if (options.base !== undefined && !revision.isComplete)
+  const mergeTarget = await findMergeTarget(root, ref, env);
+  const revision = await openRevision(root, mergeTarget ?? ref, { roots: [root], env, isMergeBase: true });
+  if ("problem" in revision) return fail(revision.problem);
+  if (options.base !== undefined && !revision.isComplete) {
+    revision.close();
     return fail(`this partial clone lacks the files of ${ref}. Clone without a filter, or fetch them with "git diff ${revision.commit}"`);
+  }
 
   const { cwd } = environment;
   const toBasePath = (name: string): string => (name === "-" ? name : toMountPath(revision, path.resolve(cwd, name)));
@@ -73,10 +73,8 @@ export async function openBase(
       values: listExistingValues(toBasePaths(chart.values)),
     },
   };
-  const toBaseFolders = (folders: ReadonlySet<string>): ReadonlySet<string> =>
-    new Set([...folders].map((folder) => toMountPath(revision, folder)));
   // What cannot be read in the base is new, or was a problem then.
-  const subject = await readCheckInputs(baseOptions, { ...environment, cwd: toBasePath(cwd) }, toBaseFolders(skippedFolders));
+  const subject = await readCheckInputs(baseOptions, { ...environment, cwd: toBasePath(cwd) });
   const isNewChart = baseOptions.chart?.folder !== chart?.folder && !pathExistsSync(baseOptions.chart?.folder ?? "");
   // The base's messages have absolute paths. A path that the user typed must be readable in any case.
   const isAboutArgument = (problem: string): boolean => baseOptions.inputs.some((name) => problem.includes(` ${name}: `));
@@ -89,8 +87,10 @@ export async function openBase(
     }),
   );
   const namedPaths = baseOptions.inputs.flatMap((name) => (name === "-" ? [] : toWorkingTreePath(revision, name)));
+  const endConfinement = confineReads(revision, createIgnoreLookup({ roots: [revision.root], env }, revision));
   return {
-    ...opened,
+    revision,
+    name: mergeTarget === undefined ? ref : `${mergeTarget.slice(0, 12)} (the target of this merge)`,
     hadProblem: (problem) => formerProblems.has(problem),
     isInScope: (file) =>
       namedPaths.some((named) => (options.recursive ? isWithin(file, named) : [file, path.dirname(file)].includes(named))),
@@ -98,8 +98,10 @@ export async function openBase(
     only: isNewChart ? undefined : subject.unit,
     isSimulated: options.base !== undefined,
     keepsUnaffected: options.changedSince === undefined,
-    searchAgain: (folders) => searchInputsAgain(baseOptions, environment, toBaseFolders(folders)),
-    close: confineReads(revision, createIgnoreLookup({ roots: [revision.root], env }, revision)),
+    close() {
+      endConfinement();
+      revision.close();
+    },
   };
 }
 

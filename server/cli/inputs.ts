@@ -42,8 +42,6 @@ export interface InputReadOptions {
   readonly recursive?: boolean;
   /** Set if the inputs are the files to check. Sources of other tools are then listed too, and this is called for each `vendor` folder, which is not. */
   readonly onVendorFolder?: (name: string) => void;
-  /** The subfolders that are not searched, although they hold inputs. */
-  readonly skippedFolders?: ReadonlySet<string>;
   readonly stdin: () => Promise<Uint8Array>;
 }
 
@@ -153,17 +151,13 @@ function readWithoutBlocking(fd: number, buffer: Buffer): number | undefined {
   }
 }
 
-async function listInputFiles(
-  name: string,
-  { cwd, recursive, onVendorFolder, skippedFolders }: InputReadOptions,
-): Promise<readonly ListedInput[]> {
+async function listInputFiles(name: string, { cwd, recursive, onVendorFolder }: InputReadOptions): Promise<readonly ListedInput[]> {
   if (name === "-") return [{ name: "<stdin>", path: undefined, isNamed: true }];
   const absolutePath = path.resolve(cwd, name);
   try {
     if (!(await statPath(absolutePath)).isDirectory()) return [{ name, path: absolutePath, isNamed: true }];
     const files: ListedFile[] = [];
     const folders = [{ name, path: absolutePath }];
-    let hasSkipped = false;
     // Like kubectl, does not follow symlinks to folders.
     for (const folder of folders) {
       const isInNamedFolder = folder.path === absolutePath;
@@ -176,11 +170,10 @@ async function listInputFiles(
           const text = entry.isFile() ? readTextWithoutWaiting(entryPath, true) : undefined;
           files.push({ name: entryName, path: entryPath, isNamed: false, isInNamedFolder, text });
         } else if (recursive && entry.name === "vendor" && onVendorFolder !== undefined) onVendorFolder(entryName);
-        else if (skippedFolders?.has(entryPath)) hasSkipped = true;
         else if (recursive && entry.name !== ".git") folders.push({ name: entryName, path: entryPath });
       }
     }
-    if (files.length > 0 || hasSkipped) return files.sort((a, b) => (a.name < b.name ? -1 : 1));
+    if (files.length > 0) return files.sort((a, b) => (a.name < b.name ? -1 : 1));
     const hint = recursive ? "" : "; add -R to include subfolders";
     return [{ problem: describeUnreadable(name, `no ${manifestExtensions.join(", ")} file in this folder${hint}`) }];
   } catch (error) {

@@ -5,7 +5,7 @@ import { splitDocuments } from "../../shared/manifest/documents.ts";
 import { parseDocument } from "../../shared/manifest/parseDocument.ts";
 import { formatCount } from "../../shared/ownership/words.ts";
 import { buildFails } from "../checks/rules/public.ts";
-import { type FolderGroup, listGroupFolders, type NarrowedInputs, openServiceWithUnits } from "../commit/narrowing/public.ts";
+import { openOwnershipService } from "../commit/planner/public.ts";
 import { isInShard } from "../commit/selection/shards.ts";
 import { createUnknownCluster } from "../commit/simulation/unknownCluster.ts";
 import { allowsBlocking, getDisplayName, listCrdsLazily, rememberDiskReads } from "../io/files/public.ts";
@@ -15,10 +15,8 @@ import { countActions, listFindings, listSentObjects, splitPreexisting } from ".
 import type { ChangedFile, InputFileText, Plan, PlanFinding, PlanOptions } from "../unit/types/public.ts";
 import type { CheckOptions } from "./arguments.ts";
 import { describeSimulation, mergeSubmoduleRoots, openBase } from "./baseInputs.ts";
-import { type BaseRevisions, createBaseRevisions } from "./baseRevisions.ts";
 import { correctGuessedRelease, findOtherOnlyRelease, hintIfReleaseNotInCluster } from "./chart.ts";
 import { describePartlyUnreadable, describeUnreadable, type InputReadResult, readCrdFiles, readInputs } from "./inputs.ts";
-import { countLeftOutInputs, findGroupsToLeaveOut } from "./leftOutInputs.ts";
 import type { CliEnvironment, PlanRun } from "./model.ts";
 import { listStderrNotes } from "./notes.ts";
 import { printLine } from "./printable.ts";
@@ -26,7 +24,7 @@ import { createProgressLine } from "./progress.ts";
 import { listLinkedRootProblems, planRefusedInputs, screenInputs } from "./refusedInputs.ts";
 import { isSavedCluster, parseSavedCluster } from "./saved/format.ts";
 import { createMaskedSecretFilter, createReplayCluster } from "./saved/replay.ts";
-import { readCheckInputs, searchInputsAgain } from "./subject.ts";
+import { readCheckInputs } from "./subject.ts";
 import { findRepositoryRoots, toSavedLiveFilesOptions, toWorkspaceOptions } from "./workspaceOptions.ts";
 
 export interface PlanRequest extends PlanOptions {
@@ -97,17 +95,6 @@ async function planWithSavedLiveFiles(
   environment: CliEnvironment,
   request: PlanRequest,
 ): Promise<PlanRun | undefined> {
-  const revisions = createBaseRevisions({ ...process.env, ...environment.variables });
-  return planWithRevisions(savedLiveFiles, options, environment, request, revisions).finally(revisions.close);
-}
-
-async function planWithRevisions(
-  savedLiveFiles: InputReadResult,
-  options: CheckOptions,
-  environment: CliEnvironment,
-  request: PlanRequest,
-  revisions: BaseRevisions,
-): Promise<PlanRun | undefined> {
   const { cwd } = environment;
   const progress = createProgressLine(environment);
   const printNote = (line: string): void => {
@@ -115,9 +102,7 @@ async function planWithRevisions(
     printLine(environment.stderr, line);
   };
   const readOptions = { ...environment, recursive: options.recursive };
-  let leftOutGroups = await findGroupsToLeaveOut(options, cwd, revisions);
-  const skippedFolders = listGroupFolders(leftOutGroups);
-  const subject = await readCheckInputs(options, environment, skippedFolders);
+  const subject = await readCheckInputs(options, environment);
   const crds = await readCrdFiles(options.crds, readOptions);
   const releaseManifests = await readInputs(options.released === undefined ? [] : [options.released], readOptions);
   const fatalProblems = [...savedLiveFiles.problems, ...crds.problems, ...releaseManifests.problems];
@@ -137,7 +122,7 @@ async function planWithRevisions(
     cwd,
   );
   const repositoryRoots = (options.base ?? options.changedSince) === undefined ? inputRoots : await mergeSubmoduleRoots(inputRoots, cwd);
-  const base = await openBase(options, repositoryRoots, environment, { revisions, skippedFolders });
+  const base = await openBase(options, repositoryRoots, environment);
   if (base !== undefined && "problem" in base) return printErrors([...subject.problems, base.problem]);
   const { inputs, refused, ...screened } = await screenInputs(candidateInputs);
   // The inputs of -k are the files that its build reads, and that reports them itself.
@@ -160,41 +145,29 @@ async function planWithRevisions(
     repositoryRoots,
     definitions: [...crds.definitions, ...inputCrds],
   };
-  const workspaceOptions = {
+  const service = openOwnershipService({
     ...toWorkspaceOptions(options, filesOptions, environment),
     released: releaseManifests.inputs.map(({ text }) => text).join("\n---\n"),
-  };
+  });
   const displayNamesByPath = new Map(inputs.map(({ name, path = name }) => [path, name]));
   const getFileName = (file: string): string =>
     displayNamesByPath.get(file) ?? (path.isAbsolute(file) ? path.relative(cwd, file) || "." : file);
 
   const isLargeRun = inputs.length > largeRunFileCount || inputs.reduce((sum, { text }) => sum + text.length, 0) > largeRunLength;
   if (isLargeRun && options.changedSince === undefined) environment.prepareForLargeRun?.();
-  const toUnitRequest = async (baseInputs: readonly InputFileText[] = []): Promise<NarrowedInputs["request"]> => ({
-    only: unit,
-    whole: request.whole === true,
-    base: base && { ...base, inputs: (await screenInputs(baseInputs)).inputs },
-    shard: options.shard,
-  });
-  const readAgain = async (groups: readonly FolderGroup[]): Promise<NarrowedInputs> => {
-    const folders = listGroupFolders(groups);
-    const found = await screenInputs(await searchInputsAgain(options, environment, folders));
-    const moreInputs = found.inputs.filter(({ text }) => !isSavedCluster(text));
-    for (const { name, path = name } of moreInputs) displayNamesByPath.set(path, name);
-    leftOutGroups = groups;
-    return { leftOutGroups, inputs: moreInputs, request: await toUnitRequest(await base?.searchAgain(folders)) };
-  };
+  const applyScope = (plan: Plan): Plan => (request.isForReport ? service.applyScope(plan, options.outOfScope) : plan);
   const plans: Plan[] = [];
   const [unaffectedPlans, plansOfOldFindings]: [Plan[], Plan[]] = [[], []];
   let changedFiles: readonly ChangedFile[] = [];
   const caveat = base?.isSimulated ? { caveat: describeSimulation(base.name) } : {};
-  let disposeService: (() => void) | undefined;
   try {
     progress.start(inputs.length);
-    const firstInputs = { leftOutGroups, inputs, request: await toUnitRequest(base?.inputs) };
-    const { service, units } = await openServiceWithUnits(workspaceOptions, firstInputs, readAgain);
-    disposeService = service.dispose;
-    const applyScope = (plan: Plan): Plan => (request.isForReport ? service.applyScope(plan, options.outOfScope) : plan);
+    const units = await service.findUnits(inputs, {
+      only: unit,
+      whole: request.whole === true,
+      base: base && { ...base, inputs: (await screenInputs(base.inputs)).inputs },
+      shard: options.shard,
+    });
     if (options.changedSince !== undefined) printNote(`the changes since ${base?.name} affect ${formatCount(units.length, "apply unit")}`);
     const planOptions = { ...request, ...toClusterRequestOptions(options, printNote), onProgress: progress.show };
     for await (const plan of service.analyze(units, { ...planOptions, ...(subject.isReleaseGuessed && { states: true }) })) {
@@ -240,12 +213,12 @@ async function planWithRevisions(
     }
   } finally {
     progress.clear();
-    disposeService?.();
+    service.dispose();
     base?.close();
   }
   const savedFileErrors = listSavedLiveParseErrors(plans, savedLiveFiles.inputs);
   const objectFiles = plans.flatMap(({ objects }) => objects.map(({ file }) => file));
-  const fileCount = new Set([...displayNamesByPath.keys(), ...objectFiles]).size + countLeftOutInputs(leftOutGroups, options, cwd);
+  const fileCount = new Set([...displayNamesByPath.keys(), ...objectFiles]).size;
   const planRun = {
     plans,
     getFileName,

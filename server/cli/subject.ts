@@ -4,7 +4,6 @@ import path from "node:path";
 import { formatList } from "../../shared/ownership/words.ts";
 import { createKustomizationUnit, listKustomizationFiles } from "../repository/catalog/public.ts";
 import { hasKustomization, helmfileDiscovery } from "../repository/deployers/public.ts";
-import type { InputFileText } from "../unit/types/public.ts";
 import type { CheckOptions } from "./arguments.ts";
 import { resolveReleaseFromFlags } from "./chart.ts";
 import { describeUnreadable, type InputReadOptions, readInputs } from "./inputs.ts";
@@ -12,34 +11,16 @@ import type { CheckInputs, CliEnvironment } from "./model.ts";
 import { printLine } from "./printable.ts";
 import { findRepositoryRoots } from "./workspaceOptions.ts";
 
-/** `skippedFolders` are left out of the search below the folders of `-f`. */
-export async function readCheckInputs(
-  options: CheckOptions,
-  environment: CliEnvironment,
-  skippedFolders: ReadonlySet<string> = new Set(),
-): Promise<CheckInputs> {
+export async function readCheckInputs(options: CheckOptions, environment: CliEnvironment): Promise<CheckInputs> {
   const { inputs, recursive, kustomize, chart } = options;
   if (chart !== undefined) return resolveReleaseFromFlags(chart, options, environment);
   const readOptions = { ...environment, recursive };
   if (options.helmfile !== undefined) return readHelmfile(options.helmfile, readOptions);
   if (kustomize !== undefined) return readKustomization(kustomize, readOptions);
   const vendorFolders: string[] = [];
-  const result = await readInputs(inputs, {
-    ...readOptions,
-    skippedFolders,
-    onVendorFolder: (name) => vendorFolders.push(`${name}${path.sep}`),
-  });
+  const result = await readInputs(inputs, { ...readOptions, onVendorFolder: (name) => vendorFolders.push(`${name}${path.sep}`) });
   if (vendorFolders.length > 0) printLine(environment.stderr, `note: skipped ${formatList(vendorFolders)}; to check one, name it with -f`);
   return result;
-}
-
-/** Searches the folders of `-f` once more. The first search has told the user what it met. */
-export async function searchInputsAgain(
-  { inputs, recursive }: CheckOptions,
-  environment: CliEnvironment,
-  skippedFolders: ReadonlySet<string>,
-): Promise<readonly InputFileText[]> {
-  return (await readInputs(inputs, { ...environment, recursive, skippedFolders, onVendorFolder: () => undefined })).inputs;
 }
 
 async function readKustomization(name: string, readOptions: InputReadOptions): Promise<CheckInputs> {

@@ -9,7 +9,7 @@ import { StreamMessageReader, StreamMessageWriter } from "vscode-languageserver/
 import { getServerEnvironment } from "../../shared/messages.ts";
 import { type ChangesTree, changesTreeRequest } from "../../shared/protocol/units.ts";
 import { startLspClient } from "../support/lspClient.ts";
-import { percentile, type Row, readFlags } from "./figures.ts";
+import { baselineRow, percentile, type Row, readFlags } from "./figures.ts";
 import { getNodeFlagsOf } from "./nodeFlags.ts";
 import { type Bench, ratioRow } from "./plans.ts";
 
@@ -68,7 +68,7 @@ async function keystrokeRows(open: (bundle: string) => ReturnType<typeof openEdi
   }
   return ["findings after a keystroke / with --baseline", "the same while the plan runs"].map((name, index) => {
     const [ours = 0, baseline] = times.map((medians) => medians[index]);
-    return baseline === undefined ? { name, figures: { ours }, target: "", ok: undefined } : ratioRow(name, ours, baseline, 1);
+    return baseline === undefined ? { name, figures: { ours }, target: "", ok: undefined } : baselineRow(name, ours, baseline);
   });
 }
 

@@ -65,7 +65,7 @@ export function printTable(title: string, rows: readonly Row[]): void {
   console.log();
 }
 
-interface Flags extends Partial<Readonly<Record<"json" | "only" | "repository" | "path" | "charts" | "baseline" | "earlier", string>>> {
+interface Flags extends Partial<Readonly<Record<"json" | "only" | "repository" | "path" | "charts" | "baseline", string>>> {
   readonly large?: boolean;
 }
 
@@ -79,10 +79,14 @@ export function readFlags(): Flags {
       path: text,
       charts: text,
       baseline: text,
-      earlier: text,
       large: { type: "boolean" },
     },
   }).values;
+}
+
+/** A comparison with the server of `--baseline`. It informs, and has no target. */
+export function baselineRow(name: string, ours: number, baseline: number): Row {
+  return { name, figures: { ours, baseline, ratio: ours / baseline }, target: "", ok: undefined };
 }
 
 /** Writes the tables to the file named by `--json`, if any. */

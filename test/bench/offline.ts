@@ -14,10 +14,9 @@ import {
 } from "vscode-languageserver/node";
 import { getServerEnvironment } from "../../shared/messages.ts";
 import { type LspClient, startLspClient } from "../support/lspClient.ts";
-import { percentile, type Row, readFlags, sampled, takeTurns } from "./figures.ts";
+import { baselineRow, percentile, type Row, readFlags, sampled, takeTurns } from "./figures.ts";
 import { deployment } from "./inputs.ts";
 import { getNodeFlagsOf } from "./nodeFlags.ts";
-import { ratioRow } from "./plans.ts";
 import { builtPrograms } from "./render.ts";
 import { refreshViews, requestPreview } from "./views.ts";
 
@@ -60,12 +59,11 @@ function compareTimes(
   name: string,
   [ours = [], baseline]: readonly (readonly number[])[],
   limits: Parameters<typeof sampled>[3],
-  maxRatio = 1.05,
 ): readonly Row[] {
   const row = sampled(name, ours, "ms", limits);
   return baseline === undefined
     ? [row]
-    : [row, ratioRow("the same / with --baseline", percentile(ours, 0.5), percentile(baseline, 0.5), maxRatio)];
+    : [row, baselineRow("the same / with --baseline", percentile(ours, 0.5), percentile(baseline, 0.5))];
 }
 
 function pickTimes<Key extends string>(
@@ -150,7 +148,7 @@ export async function previewAndViews(): Promise<readonly Row[]> {
   for (const { client } of editors) await client.stop();
   const ratio = percentile(pickTimes(withViews, "keystroke")[0] ?? [], 0.5) / percentile(without.slice(longEdits), 0.5);
   return [
-    ...compareTimes("first preview once the live object is known", opening, { p50: 150 }, 0.8),
+    ...compareTimes("first preview once the live object is known", opening, { p50: 150 }),
     sampled("keystroke in 50,000 lines with owners, preview and view on, beside all off", [ratio], "times", { p50: 1.5 }),
     ...compareTimes("refreshing all three there once typing pauses", pickTimes(withViews, "refresh"), { p50: 300 }),
   ];

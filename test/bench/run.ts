@@ -4,9 +4,8 @@
  * kube-apiserver. Exits 1 if a target is missed.
  *
  * `--repository FOLDER [--path SUBFOLDER]` and `--charts FOLDER` replace the generated input of `flux` and `chart`. `--baseline FILE` is the
- * `server.cjs` of an earlier commit, with which `editor`, `views` and `flux/editor` compare. `--earlier FOLDER` holds built checkouts of
- * the commits that `cost` compares with, as `FOLDER/afcf1a80` and `FOLDER/362a90f0`. That group and `audit` take minutes, and run only with
- * `--large` or `--only`.
+ * `server.cjs` of an earlier commit, with which `editor`, `views` and `flux/editor` compare. `cost` and `audit` take minutes,
+ * and run only with `--large` or `--only`.
  */
 
 import { spawnSync } from "node:child_process";

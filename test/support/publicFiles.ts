@@ -31,14 +31,7 @@ const filesByGroup: Readonly<Record<string, readonly string[]>> = {
     "session/session.ts",
     "types/public.ts",
   ],
-  commit: [
-    "explain/explainErrors.ts",
-    "migrate/public.ts",
-    "narrowing/public.ts",
-    "planner/public.ts",
-    "selection/shards.ts",
-    "simulation/unknownCluster.ts",
-  ],
+  commit: ["explain/explainErrors.ts", "migrate/public.ts", "planner/public.ts", "selection/shards.ts", "simulation/unknownCluster.ts"],
 };
 
 export const publicFiles: ReadonlySet<string> = new Set(

@@ -43,10 +43,6 @@ export interface UnitChanges {
   isMoved(unit: ApplyUnit): boolean;
   /** Whether the unit's deployer object or its `.field-ownership.yaml` differs from the base. */
   findChangedSetting(unit: ApplyUnit): "declaration" | "configuration" | undefined;
-  /** Whether a unit of the head was built and compared with the base. */
-  wasCompared(unit: ApplyUnit): boolean;
-  /** Whether a unit that base and head declare alike was compared, or would have been if an input had selected it. */
-  isReached(unit: ApplyUnit): boolean;
   readonly uses: UnitUses;
   readonly records: BuildRecords;
   /** The changed files that only a build could show to be inputs. */
@@ -241,9 +237,6 @@ export async function findAffectedUnits(sides: Sides): Promise<UnitChanges> {
       if (former !== undefined && isRedeclared(former, built)) return "declaration";
       return isReconfigured(unit) ? "configuration" : undefined;
     },
-    wasCompared: ({ id }) => comparisonsById.has(id),
-    isReached: (unit) =>
-      comparisonsById.has(unit.id) || droppedIds.has(unit.id) || needsComparison({ unit, former: unit, isAsBuilt: false }),
     uses,
     records,
     documentation,

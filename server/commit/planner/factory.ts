@@ -1,7 +1,8 @@
 /** Wires the disk, the catalog and the analysis together for work that is done once. */
 
 import { createUnitSession, type UnitSession } from "../../unit/session/session.ts";
-import { type ComparingService, createOwnershipService } from "./ownershipService.ts";
+import type { OwnershipService } from "../../unit/types/public.ts";
+import { createOwnershipService } from "./ownershipService.ts";
 import { openServiceWorkspaces, openWorkspace, type WorkspaceOptions } from "./workspaces.ts";
 
 /** Creates a session for the commands that look at single objects. It renders nothing. */
@@ -11,7 +12,7 @@ export function openObjectSession(options: WorkspaceOptions): UnitSession {
 }
 
 /** Creates a service, which plans whole apply units once instead of following edits. */
-export function openOwnershipService(options: WorkspaceOptions): ComparingService {
+export function openOwnershipService(options: WorkspaceOptions): OwnershipService {
   const { head, openRevisionWorkspace } = openServiceWorkspaces(options);
   return createOwnershipService(head, { ...options, openRevisionWorkspace });
 }

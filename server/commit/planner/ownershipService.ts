@@ -10,9 +10,8 @@ import { sharePodPolicyReads } from "../../unit/session/podPolicyReads.ts";
 import type { BaseOfChange, OwnershipService, Plan, PlanningSession, PlanOptions, PredictedUnit } from "../../unit/types/public.ts";
 import type { ChangeSinceBase } from "../causes/findCause.ts";
 import { createCauseLocator } from "../causes/locateCauses.ts";
-import { findAffectedUnits, type UnitChanges } from "../changes/affectedUnits.ts";
+import { findAffectedUnits } from "../changes/affectedUnits.ts";
 import { type BaseComparison, createBaseComparison } from "../changes/againstBase.ts";
-import type { Sides } from "../changes/changedInputs.ts";
 import { isOutOfReach } from "../changes/outOfReach.ts";
 import { createCommit } from "../ordering/commit.ts";
 import type { CommitUnit } from "../ordering/model.ts";
@@ -35,15 +34,10 @@ import { planGeneratorDeletions } from "./planGenerators.ts";
 import { type Planner, planSelectedUnit } from "./planSelection.ts";
 import { createReferenceContext } from "./referenceContext.ts";
 
-export interface ComparingService extends OwnershipService {
-  /** Returns what `findUnits` has compared. Undefined if it had no base, or needed no comparison. */
-  getComparison(): { readonly sides: Sides; readonly changes: UnitChanges } | undefined;
-}
-
 /** The view of a unit that is predicted only for what it offers and needs. */
 const otherUnitView: CommitView = { isProbe: true };
 
-export function createOwnershipService(workspace: Workspace, serviceOptions: ServiceOptions): ComparingService {
+export function createOwnershipService(workspace: Workspace, serviceOptions: ServiceOptions): OwnershipService {
   const { files } = workspace;
   const { cluster: loadCluster, trusted, flags = false } = serviceOptions;
   let clusterPromise: Promise<Cluster> | undefined;
@@ -55,7 +49,6 @@ export function createOwnershipService(workspace: Workspace, serviceOptions: Ser
   /** The units that are predicted only because those of the run may depend on them. */
   let contextUnits: readonly ApplyUnit[] = [];
   let findClusterView: FindClusterView | undefined;
-  let comparison: ReturnType<ComparingService["getComparison"]>;
   let baseComparison: BaseComparison | undefined;
   const nameEnvironment = createEnvironmentNamer(workspace);
   let change: ChangeSinceBase | undefined;
@@ -124,7 +117,6 @@ export function createOwnershipService(workspace: Workspace, serviceOptions: Ser
       if (base !== undefined && baseTree !== undefined) {
         const sides = { head: planner, base: baseTree, revision: base.revision };
         const changes = await findAffectedUnits(sides);
-        comparison = { sides, changes };
         affectedIds = changes.affectedIds;
         change = { ...sides, findFormerUnit: changes.findFormerUnit, formerTexts: await loadFormerTexts() };
         if (base.isSimulated) findClusterView = await simulateBase(sides, changes);
@@ -218,7 +210,6 @@ export function createOwnershipService(workspace: Workspace, serviceOptions: Ser
     },
     findOnlyRelease: async ({ source }) =>
       source.kind === "chart" ? workspace.catalog.findOnlyRelease(source.release, { open: planner.inputTexts }) : undefined,
-    getComparison: () => comparison,
     accountForFiles: async (request) => (await baseComparison?.accountForFiles(request)) ?? [],
     planFormerUnit: async (unit) => baseComparison?.planFormerUnit(unit),
     listEditedObjects: async (unit) => baseComparison?.listEditedObjects(unit),

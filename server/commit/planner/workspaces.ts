@@ -28,14 +28,9 @@ export function openWorkspace({ disk, catalog, settings, trusted }: WorkspaceOpt
   return { files, catalog: createCatalog(files, catalog) };
 }
 
-/** Adds the caches through which several catalogs share the outputs of kustomize and Helm, unless the options have them. */
-export function withSharedOutputs(options: CatalogOptions | undefined): CatalogOptions {
-  return { sharedOutputs: createSharedKustomizeOutputs(), sharedHelmRuns: createSharedHelmRuns(), ...options };
-}
-
 export function openServiceWorkspaces(options: WorkspaceOptions): ServiceWorkspaces {
   const disk = { ...options.disk, assumesUnchangingDisk: true };
-  const catalog = withSharedOutputs(options.catalog);
+  const catalog = { sharedOutputs: createSharedKustomizeOutputs(), sharedHelmRuns: createSharedHelmRuns(), ...options.catalog };
   function openRevisionWorkspace(revision: Revision): Workspace {
     const { roots, repositoryRoots = roots } = disk;
     const toRevisionPath = (folder: string): string => toMountPath(revision, folder);
@@ -46,7 +41,6 @@ export function openServiceWorkspaces(options: WorkspaceOptions): ServiceWorkspa
       disk: {
         ...disk,
         roots: roots.map(toRevisionPath),
-        ...(disk.unindexedFolders && { unindexedFolders: new Set([...disk.unindexedFolders].map(toRevisionPath)) }),
         ...(disk.repositoryRoots && { repositoryRoots: repositoryRoots.map(toRevisionPath) }),
       },
       catalog: { ...catalog, env: { ...env, PATH: removeWorkspaceFromPath(repositoryRoots, env) } },

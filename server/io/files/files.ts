@@ -50,8 +50,6 @@ export interface WorkspaceFilesOptions {
   readonly definitions?: readonly CrdWithFile[];
   /** Set for a one-off run, in which files are assumed not to change on disk. */
   readonly assumesUnchangingDisk?: boolean;
-  /** The folders that the indexes of kustomizations and deployers leave out. Their files can still be read. */
-  readonly unindexedFolders?: ReadonlySet<string>;
   /** The deployers whose objects are indexed. */
   readonly deployers?: readonly ApplyDeclarationReader[];
   /** Default true. In an untrusted workspace nothing outside the roots is read. */
@@ -139,12 +137,7 @@ export function createWorkspaceFiles(initialOptions: WorkspaceFilesOptions): Wor
   let [unsavedTexts, areKustomizationsCurrent] = [new Map<string, string>() as ReadonlyMap<string, string>, true];
   const getUnsavedText = (file: string): string | undefined => unsavedTexts.get(file);
   const isDiskUnchanged = (): boolean => isDiskFixed && areKustomizationsCurrent;
-  const kustomizations = createKustomizationIndex(
-    createUnreadableRecorder(kustomizationGaps),
-    isDiskUnchanged,
-    getUnsavedText,
-    options.unindexedFolders,
-  );
+  const kustomizations = createKustomizationIndex(createUnreadableRecorder(kustomizationGaps), isDiskUnchanged, getUnsavedText);
   const customKinds = createWorkspaceCrdIndex(onUnread, getUnsavedText);
   const explicitKindCache = new Map<string, CustomKind | undefined>();
   const listLiveGlobs = (): readonly string[] => options.liveGlobs.slice(0, maxSavedObjectGlobs);
@@ -159,7 +152,6 @@ export function createWorkspaceFiles(initialOptions: WorkspaceFilesOptions): Wor
     initialRoots: options.trusted === false ? undefined : options.repositoryRoots,
     onUnread: createUnreadableRecorder(indexGaps),
     getUnsavedText,
-    skippedFolders: options.unindexedFolders,
   });
   const projectConfigs = createProjectConfigs(onUnread, () => getRepositoryRoots());
   const chartFiles = createParsedFileCache({ parse: () => true, maxBytes: 1024 * 1024, maxTotalBytes: 64 * 1024 * 1024, onUnread });

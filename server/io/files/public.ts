@@ -49,8 +49,7 @@ export {
   searchObjectNames,
 } from "./index/indexedFile.ts";
 export type { InnerOverlay } from "./index/innerOverlays.ts";
-export { kustomizationNames, listKustomizationReferences } from "./index/kustomization.ts";
-export { type KustomizeFolder, scanKustomizeFolders } from "./index/kustomizeFolders.ts";
+export { kustomizationNames } from "./index/kustomization.ts";
 export { expandableClassKind, generatedSourceKind } from "./index/providedNames.ts";
 export { listDeclaredPaths, type RepositoryIndex } from "./index/repositoryIndex.ts";
 export type { UnindexedPath } from "./index/unindexedPaths.ts";

@@ -52,7 +52,6 @@ export function createCatalog(files: WorkspaceFiles, options: CatalogOptions = {
     findOnlyRelease: onlyReleases.findOnlyRelease,
     findUnitsUsing: (file) => unitFinder.findUnitsUsing(file).map(withUnfetchedSourceReason),
     findAllUnitsUsing: unitFinder.findAllUnitsUsing,
-    findUnitsOfDeclaration: unitFinder.findUnitsOfDeclaration,
     listDeployedUnits: () => listDeployedUnits(files.getRevisionToken()),
     findDeployedUnitsNamed: (name) => groupByName(catalog.listDeployedUnits()).get(name) ?? [],
     findUnitsReferringTo: (file) => files.index.findDeclarationsReferringTo(file).flatMap(unitFinder.findUnitsOfDeclaration),

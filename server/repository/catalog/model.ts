@@ -3,7 +3,7 @@
 import type { Value } from "../../../shared/fieldpath/value.ts";
 import type { HelmRelease } from "../../../shared/manifest/helmMetadata.ts";
 import type { ListableCustomResource } from "../../io/cluster/ports.ts";
-import type { ApplyDeclaration, WorkspaceFiles } from "../../io/files/public.ts";
+import type { WorkspaceFiles } from "../../io/files/public.ts";
 import type { ApplyUnit, ReleaseRequest } from "../deployers/applyUnit.ts";
 import type { RenderContext } from "../render/renderer.ts";
 import type { KeptParents } from "./keptParents.ts";
@@ -40,8 +40,6 @@ export interface UnitCatalog {
   findUnitsUsing(file: string): readonly ApplyUnit[];
   /** Like `findUnitsUsing`, but ignores the choice of overlay. */
   findAllUnitsUsing(file: string): readonly ApplyUnit[];
-  /** Returns one unit for each build of the declaring object. */
-  findUnitsOfDeclaration(declaration: ApplyDeclaration): readonly ApplyUnit[];
   /** The units of all Flux and Argo CD objects that are written in the repository. */
   listDeployedUnits(): readonly ApplyUnit[];
   findDeployedUnitsNamed(name: string): readonly ApplyUnit[];

@@ -23,12 +23,14 @@ export interface OverlayChoice {
   readonly only?: string | undefined;
 }
 
-export interface UnitFinder extends Pick<UnitCatalog, "findUnitsUsing" | "findAllUnitsUsing" | "findUnitsOfDeclaration"> {
+export interface UnitFinder extends Pick<UnitCatalog, "findUnitsUsing" | "findAllUnitsUsing"> {
   findReleasesUsing(file: string): readonly ApplyUnit[];
   /** Whether the repository says how a Chart.yaml is deployed: by a release, or by a kustomization that inflates it. */
   hasDeclaredUnit(chartFile: string): boolean;
   /** Sets the releases that were found in the cluster for charts without a declared unit. */
   setDiscoveredReleases(releases: readonly ReleaseRequest[]): void;
+  /** Returns one unit for each build of the declaring object. */
+  findUnitsOfDeclaration(declaration: ApplyDeclaration): readonly ApplyUnit[];
   /** Like `findUnitsOfDeclaration`, for a declaration in an unsaved text. */
   findUnitsOfEditedDeclaration(declaration: ApplyDeclaration): readonly ApplyUnit[];
   /** Returns the indexed declaration, as written in its file, that a rendered or edited declaration comes from. */

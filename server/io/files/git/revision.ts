@@ -25,8 +25,6 @@ export interface Revision extends Omit<Mount, "entries"> {
   readonly links: readonly string[];
   /** Whether a path in the working tree is a regular file of the revision, whose timestamps Git finds unchanged. */
   isCommittedFile(file: string): boolean;
-  /** Lists the revision's files and links, by their relative paths with forward slashes. Undefined if it has a submodule. */
-  listNames(): readonly string[] | undefined;
   /** False if the clone lacks the revision's version of a changed file. Reading that file then fails. */
   readonly isComplete: boolean;
   /** The changed files whose content Git's objects do not show, although a deployer may get it. */
@@ -57,7 +55,6 @@ interface Differences {
   readonly changedNames: Set<string>;
   /** Whether Git alone shows a regular file to be unchanged. It does not for those of submodules. */
   isCommitted(name: string): boolean;
-  listNames(): readonly string[] | undefined;
 }
 
 const [folderMode, linkMode, submoduleMode] = ["040000", "120000", "160000"];
@@ -94,7 +91,7 @@ export async function openRevision(
   if (commit === undefined) return { problem: await explainMissingRevision(git, ref, request.isMergeBase === true) };
   const differences = await findDifferences(root, commit, options, { bytes: maxTotalBytes, submodules: maxSubmodules });
   if (differences === undefined) return { problem: `git could not list the changes: try "git diff ${commit}"` };
-  const { entries, changedNames, isCommitted, listNames } = differences;
+  const { entries, changedNames, isCommitted } = differences;
   const folder = path.join(`${root}@${commit.slice(0, 12)}`, path.basename(root));
   const location = { folder, root, realRoot: await resolveRealPath(root).catch(() => root) };
   return {
@@ -104,7 +101,6 @@ export async function openRevision(
     links: [...entries].flatMap(([name, { kind }]) => (kind === "link" ? path.join(root, name) : [])),
     isCommittedFile: (file) =>
       file.startsWith(root) && file[root.length] === path.sep && isCommitted(toSlashes(file.slice(root.length + 1))),
-    listNames,
     isComplete: ![...entries.values()].some((entry) => entry.kind === "file" && entry.content === missingBlobCode),
     unreadableFiles: [...entries].flatMap(([name, entry]) => {
       const problem = entry.kind === "file" ? findContentProblem(entry.content) : undefined;
@@ -211,8 +207,6 @@ async function findDifferences(
     entries,
     changedNames: new Set([...changedNames, ...submoduleChanges]),
     isCommitted: (name) => tree.get(name)?.mode.startsWith("100") === true && !suspectNames.has(name),
-    listNames: () =>
-      namesByMode.has(submoduleMode) ? undefined : [...namesByMode].flatMap(([mode, names]) => (mode === folderMode ? [] : names)),
   };
 }
 

@@ -74,7 +74,6 @@ export function createKustomizationIndex(
   onUnread: UnreadableFileHandler,
   isDiskUnchanged: () => boolean,
   getUnsavedText?: GetUnsavedText,
-  skippedFolders?: ReadonlySet<string>,
 ): KustomizationIndex {
   const kustomizations = createParsedFileCache({ parse: parseKustomization, maxBytes, maxTotalBytes, onUnread, getUnsavedText });
   let usagesByPath: ReadonlyMap<string, readonly KustomizationUsage[]> = new Map();
@@ -109,7 +108,7 @@ export function createKustomizationIndex(
         nearbyCandidates.some((file) => (kustomizations.get(file)?.references ?? []).length > 0)
       ) {
         const globs = [`**/{${kustomizationNames.join(",")}}`];
-        allKustomizationFiles = await findMatchingFiles({ globs, roots: repositoryRoots, allowedRoots, skippedFolders }, onUnread);
+        allKustomizationFiles = await findMatchingFiles({ globs, roots: repositoryRoots, allowedRoots }, onUnread);
         const firstSkipped = allKustomizationFiles[maxFiles];
         if (firstSkipped !== undefined) onUnread(firstSkipped, limitExceededCode);
         await kustomizations.refresh(new Set([...nearbyCandidates, ...allKustomizationFiles.slice(0, maxFiles)]), allowedRoots);
@@ -192,11 +191,6 @@ const nonResourcePathFields: readonly string[] = [
 
 /** The working tree and its base have mostly the same kustomizations, and the folders of one repository often do too. */
 const documentsByText = new LRUCache<string, readonly Value[]>({ maxSize: maxBytes, sizeCalculation: (_, text) => text.length || 1 });
-
-/** Lists the absolute paths that the index knows a kustomization to refer to. */
-export function listKustomizationReferences(text: string, file: string): readonly string[] {
-  return parseKustomization(text, file)?.references.map((reference) => reference.path) ?? [];
-}
 
 function parseKustomization(text: string, file: string): ParsedKustomization | undefined {
   const [kustomization] = getOrCompute(documentsByText, text, () => readDocumentsAsKubectl(text).documents);

@@ -63,7 +63,6 @@ export interface RepositoryIndexOptions {
   readonly initialRoots?: readonly string[] | undefined;
   readonly onUnread: UnreadableFileHandler;
   readonly getUnsavedText?: GetUnsavedText;
-  readonly skippedFolders?: ReadonlySet<string> | undefined;
 }
 
 /** The file limit exceeds the largest bundles of CRDs, which repositories often hold and which must not count as gaps. */
@@ -82,7 +81,6 @@ export function createRepositoryIndex({
   initialRoots = [],
   onUnread,
   getUnsavedText,
-  skippedFolders,
 }: RepositoryIndexOptions): RepositoryIndex {
   const parsedFiles = createParsedFileCache({
     parse: (text, file) => indexFile(text, file, getDeclarationReaders()),
@@ -173,7 +171,7 @@ export function createRepositoryIndex({
     ...kustomizations,
     async refresh(roots, allowedRoots, changedFiles) {
       const hasChanged = await parsedFiles.refreshByGlobs(
-        { globs: ["**/*.{yaml,yml,gotmpl}"], roots, allowedRoots, skippedFolders },
+        { globs: ["**/*.{yaml,yml,gotmpl}"], roots, allowedRoots },
         maxFiles,
         changedFiles,
       );
