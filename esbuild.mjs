@@ -1,6 +1,6 @@
-// Makes the bundles in dist/: client (runs in VS Code's extension host), server (the language server), serverPreload (loaded before it
-// in the editor), commands (the command line), cli (its launcher), complete (its launcher for kubectl's completion) and githubComment (for
-// the GitHub Action). The Action builds with `npm ci --omit=dev`, so esbuild is no devDependency.
+// Makes the bundles in dist/: client (runs in VS Code's extension host), server (the language server), commands (the command line),
+// cli (its launcher), complete (its launcher for kubectl's completion) and githubComment (for the GitHub Action).
+// The Action builds with `npm ci --omit=dev`, so esbuild is no devDependency.
 // `--dev` keeps names and adds source maps, `--watch` does that again at each change. Without them, dist/ also gets bundles.json (which files
 // went into which bundle, read by test/package.test.ts) and ThirdPartyNotices.txt.
 import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
@@ -16,7 +16,6 @@ const dev = watch || process.argv.includes("--dev");
 const entries = {
   client: "client/extension.ts",
   server: "server/editor/lsp/main.ts",
-  serverPreload: "server/editor/lsp/preload.ts",
   commands: "server/cli/main.ts",
   cli: "server/cli/launcher.ts",
   complete: "server/cli/completion/launcher.ts",

@@ -18,14 +18,13 @@ import {
   connectCommand,
   dryRunCommand,
   fetchHostNotAllowedNotification,
-  getServerEnvironment,
-  getServerNodeFlags,
   type InitializationOptions,
   liveObjectsStaleNotification,
   type NotificationType,
   openLiveObjectCommand,
   refreshCommand,
   refreshNotification,
+  serverHeapLimits,
   visibleDocumentsNotification,
   workspaceTrustedNotification,
 } from "../shared/messages.ts";
@@ -71,13 +70,13 @@ export function startServer(
       run: {
         module: serverModulePath,
         transport: TransportKind.ipc,
-        options: { execArgv: getServerNodeFlags(serverModulePath), env: getServerEnvironment(serverModulePath) },
+        options: { execArgv: [...serverHeapLimits] },
       },
       // Used when debugging the extension; .vscode/launch.json attaches to this port.
       debug: {
         module: serverModulePath,
         transport: TransportKind.ipc,
-        options: { execArgv: [...getServerNodeFlags(serverModulePath), "--inspect=6009"] },
+        options: { execArgv: [...serverHeapLimits, "--inspect=6009"] },
       },
     },
     {

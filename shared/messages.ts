@@ -1,17 +1,10 @@
 /** The custom LSP messages between the extension and its language server, and the server's launch options. */
 
 /**
- * Node flags for the server. V8's initial 1 MB young generation is collected several times per keystroke, costing a third of the server's
- * time; unconstrained it would grow to 130 MB (see `server/editor/lsp/main.ts`). The preloaded file lies beside the bundle.
+ * Node's flags for the server's heap, in MB. Parsing a long file would grow the young generation to 130 MB for good. With a limit under
+ * 2 GB, V8 lets the old generation grow to twice its live size, instead of four times.
  */
-export function getServerNodeFlags(bundlePath: string): string[] {
-  return ["--min-semi-space-size=8", "--require", bundlePath.replace(/\.cjs$/, "Preload.cjs")];
-}
-
-/** Puts Node's compile cache next to the bundle, so it is removed with that extension version. Node skips it if it is not writable. */
-export function getServerEnvironment(bundlePath: string): Readonly<Record<string, string>> {
-  return { NODE_COMPILE_CACHE: `${bundlePath}.compiled` };
-}
+export const serverHeapLimits: readonly string[] = ["--max-semi-space-size=16", "--max-old-space-size=2000"];
 
 /** The name of a custom request, typed so that client and server agree on its parameters and result. `types` is never set at run time. */
 export type RequestType<Params, Result> = string & { readonly types?: readonly [Params, Result] };

@@ -30,7 +30,6 @@ test("the .vsix holds these files and no others", () => {
     "dist/ThirdPartyNotices.txt",
     "dist/client.cjs",
     "dist/server.cjs",
-    "dist/serverPreload.cjs",
     ...filesIn("docs").filter((file) => file !== "docs/pictures/story.png"),
     ...filesIn("examples"),
     "package.json",

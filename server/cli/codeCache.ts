@@ -40,8 +40,7 @@ export function runWithCodeCache(bundlePath: string): void {
   const script = new Script(`(function (require, module) {${sourceBytes}\n})`, { filename: bundlePath, cachedData: cache?.cachedData });
   const runCount = script.cachedDataRejected ? 0 : (cache?.runCount ?? 0);
   if (runCount < warmUpRuns || Date.now() - (cache?.writtenAt ?? 0) > maxAgeMs) {
-    // Cached code is valid only for the V8 flags it was saved under, and a long run changes them. Save only if the version tag is
-    // unchanged.
+    // Cached code is valid only for the V8 flags it was saved under, so a long run, which limits its heap, saves none.
     process.once("exit", () => cachedDataVersionTag() === v8VersionTag && writeCache(cacheFile, sourceChecksum, script, runCount + 1));
   }
   script.runInThisContext()(require, { exports: {} });

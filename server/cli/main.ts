@@ -7,7 +7,6 @@ import type { Impersonation } from "../io/cluster/config/impersonation.ts";
 import type { Cluster } from "../io/cluster/ports.ts";
 import { allowBlockingReads, readStream } from "../io/files/public.ts";
 import { cleanUpOnSignals } from "../io/process/exitHandlers.ts";
-import { delayOptimizingCompiler, resumeOptimizingCompiler } from "./compilerFlags.ts";
 import { failWith } from "./exitCode.ts";
 import { limitHeapGrowth, limitHeapOfLongRun } from "./heapLimits.ts";
 import { describeUnreadable, maxInputBytes, noSuchFileMessage } from "./inputs.ts";
@@ -17,7 +16,6 @@ import { printLine } from "./printable.ts";
 import { runCommandLine } from "./run.ts";
 
 limitHeapOfLongRun();
-delayOptimizingCompiler();
 cleanUpOnSignals();
 allowBlockingReads();
 
@@ -33,10 +31,7 @@ const environment: Omit<CliEnvironment, "cwd"> = {
   stdin: () => readStream(process.stdin, maxInputBytes),
   ask: process.stdout.isTTY && process.stdin.isTTY ? askOnTerminal : undefined,
   now: Date.now,
-  prepareForLargeRun() {
-    limitHeapGrowth();
-    resumeOptimizingCompiler();
-  },
+  prepareForLargeRun: limitHeapGrowth,
   cluster: loadCluster,
   version: readInstalledVersion,
 };

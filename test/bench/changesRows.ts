@@ -6,11 +6,10 @@ import path from "node:path";
 import { setTimeout } from "node:timers/promises";
 import { pathToFileURL } from "node:url";
 import { StreamMessageReader, StreamMessageWriter } from "vscode-languageserver/node";
-import { getServerEnvironment } from "../../shared/messages.ts";
 import { type ChangesTree, changesTreeRequest } from "../../shared/protocol/units.ts";
 import { startLspClient } from "../support/lspClient.ts";
 import { baselineRow, percentile, type Row, readFlags } from "./figures.ts";
-import { getNodeFlagsOf } from "./nodeFlags.ts";
+import { getEnvironmentOf, getNodeFlagsOf } from "./nodeFlags.ts";
 import { type Bench, ratioRow } from "./plans.ts";
 
 const editCount = 300;
@@ -24,7 +23,7 @@ async function openEditor({ root, env }: Bench, bundle: string, file: string, ta
   const startedAt = performance.now();
   const child = spawn(process.execPath, [...getNodeFlagsOf(bundle), bundle, "--stdio"], {
     stdio: ["pipe", "pipe", "inherit"],
-    env: { ...env, HOME: root, ...getServerEnvironment(bundle) },
+    env: { ...env, HOME: root, ...getEnvironmentOf(bundle) },
   });
   const client = await startLspClient(new StreamMessageReader(child.stdout), new StreamMessageWriter(child.stdin), {
     folderUri: pathToFileURL(path.join(root, "flux")).href,

@@ -15,8 +15,7 @@ import {
   type DryRunResponse,
   dryRunPlanRequest,
   dryRunRequest,
-  getServerEnvironment,
-  getServerNodeFlags,
+  serverHeapLimits,
 } from "../../shared/messages.ts";
 import { schemaFromOpenApi } from "../../shared/schema/fromOpenApi.ts";
 import { playHistory, playWrite, verdictOf } from "../cluster/play.ts";
@@ -182,8 +181,8 @@ async function withEditor(
 ): Promise<void> {
   const home = cache ?? mkdtempSync(join(tmpdir(), "field-ownership-bench-"));
   const bundle = join(import.meta.dirname, "..", "..", "dist", "server.cjs");
-  const env = { ...process.env, ...getServerEnvironment(bundle), XDG_CACHE_HOME: home, LOCALAPPDATA: home, HOME: home };
-  const child = spawn(process.execPath, [...getServerNodeFlags(bundle), bundle, "--stdio"], { stdio: ["pipe", "pipe", "inherit"], env });
+  const env = { ...process.env, XDG_CACHE_HOME: home, LOCALAPPDATA: home, HOME: home };
+  const child = spawn(process.execPath, [...serverHeapLimits, bundle, "--stdio"], { stdio: ["pipe", "pipe", "inherit"], env });
   const ended = new Promise<void>((resolve) => child.once("exit", () => resolve()));
   const cluster = { connect: "auto", kubeconfig: server.kubeconfig, context: "admin" };
   const editor = await startLspClient(new StreamMessageReader(child.stdout), new StreamMessageWriter(child.stdin), {

@@ -1,9 +1,16 @@
 /** Starts each language server of a comparison as its own extension would. */
-import { existsSync } from "node:fs";
-import { getServerNodeFlags } from "../../shared/messages.ts";
+import { readFileSync } from "node:fs";
+import { serverHeapLimits } from "../../shared/messages.ts";
 
-/** Earlier commits have no file to preload, and compile everything eagerly. */
+/** The server of 0.3.0 stops its young generation from growing, and so relies on the flags that its extension passed. */
+function setsOwnFlags(bundle: string): boolean {
+  return readFileSync(bundle).includes("--semi-space-growth-factor");
+}
+
 export function getNodeFlagsOf(bundle: string): readonly string[] {
-  const flags = getServerNodeFlags(bundle);
-  return existsSync(flags.at(-1) ?? "") ? flags : ["--min-semi-space-size=8", "--no-lazy"];
+  return setsOwnFlags(bundle) ? ["--min-semi-space-size=8", "--require", bundle.replace(/\.cjs$/, "Preload.cjs")] : serverHeapLimits;
+}
+
+export function getEnvironmentOf(bundle: string): Readonly<Record<string, string>> {
+  return setsOwnFlags(bundle) ? { NODE_COMPILE_CACHE: `${bundle}.compiled` } : {};
 }

@@ -12,11 +12,10 @@ import {
   StreamMessageReader,
   StreamMessageWriter,
 } from "vscode-languageserver/node";
-import { getServerEnvironment } from "../../shared/messages.ts";
 import { type LspClient, startLspClient } from "../support/lspClient.ts";
 import { baselineRow, percentile, type Row, readFlags, sampled, takeTurns } from "./figures.ts";
 import { deployment } from "./inputs.ts";
-import { getNodeFlagsOf } from "./nodeFlags.ts";
+import { getEnvironmentOf, getNodeFlagsOf } from "./nodeFlags.ts";
 import { builtPrograms } from "./render.ts";
 import { refreshViews, requestPreview } from "./views.ts";
 
@@ -45,7 +44,7 @@ async function startServer(bundle: string, env: NodeJS.ProcessEnv = process.env)
   const spawnedAt = performance.now();
   const child = spawn(process.execPath, [...getNodeFlagsOf(bundle), bundle, "--stdio"], {
     stdio: ["pipe", "pipe", "inherit"],
-    env: { ...env, ...getServerEnvironment(bundle) },
+    env: { ...env, ...getEnvironmentOf(bundle) },
   });
   const client = await startLspClient(new StreamMessageReader(child.stdout), new StreamMessageWriter(child.stdin), {
     folderUri: pathToFileURL(workspace).href,

@@ -7,7 +7,7 @@ import type { AddressInfo } from "node:net";
 import path from "node:path";
 import { pathToFileURL } from "node:url";
 import { StreamMessageReader, StreamMessageWriter } from "vscode-languageserver/node";
-import { getServerNodeFlags } from "../../shared/messages.ts";
+import { serverHeapLimits } from "../../shared/messages.ts";
 import { startLspClient } from "../support/lspClient.ts";
 import { percentile, type Row } from "./figures.ts";
 import { deploymentText } from "./monorepo.ts";
@@ -69,7 +69,7 @@ async function editRows({ time, root, env }: Bench): Promise<readonly Row[]> {
   await time("releases", ["kubectl", "scale", "deployment/release0-part0", "--replicas=50"], /scaled/);
   const [helm = 0] = await measureInTurns(5, () => time("releases", ["helm", "template", "one", archive], /part5/));
   const bundle = path.join(import.meta.dirname, "../../dist/server.cjs");
-  const child = spawn(process.execPath, [...getServerNodeFlags(bundle), bundle, "--stdio"], {
+  const child = spawn(process.execPath, [...serverHeapLimits, bundle, "--stdio"], {
     stdio: ["pipe", "pipe", "inherit"],
     env: { ...env, HOME: root, KUBECTL_OWNERSHIP_CACHE: `${root}/cache` },
   });

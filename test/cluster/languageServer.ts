@@ -2,12 +2,12 @@
 import { spawn } from "node:child_process";
 import { join } from "node:path";
 import { StreamMessageReader, StreamMessageWriter } from "vscode-languageserver/node";
-import { getServerNodeFlags } from "../../shared/messages.ts";
+import { serverHeapLimits } from "../../shared/messages.ts";
 import { type LspClient, type LspClientOptions, startLspClient } from "../support/lspClient.ts";
 
 export async function startLanguageServer(options: LspClientOptions): Promise<LspClient> {
   const bundle = join(import.meta.dirname, "..", "..", "dist", "server.cjs");
-  const child = spawn(process.execPath, [...getServerNodeFlags(bundle), bundle, "--stdio"], { stdio: ["pipe", "pipe", "inherit"] });
+  const child = spawn(process.execPath, [...serverHeapLimits, bundle, "--stdio"], { stdio: ["pipe", "pipe", "inherit"] });
   const kill = (): boolean => child.kill("SIGKILL");
   process.once("exit", kill);
   const ended = new Promise<void>((resolve) => child.once("exit", () => resolve()));

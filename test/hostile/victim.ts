@@ -22,6 +22,7 @@ import {
   liveObjectRequest,
   statusMenuRequest,
   type TargetClusterResponse,
+  serverHeapLimits,
   targetClusterRequest,
   workspaceTrustedNotification,
 } from "../../shared/messages.ts";
@@ -70,7 +71,7 @@ export interface Victim {
 }
 
 export async function startVictim(sandbox: Sandbox, options: VictimOptions = {}): Promise<Victim> {
-  const watched = startWatched(process.execPath, [join(dist, "server.cjs"), "--stdio"], {
+  const watched = startWatched(process.execPath, [...serverHeapLimits, join(dist, "server.cjs"), "--stdio"], {
     folder: sandbox.workspace,
     env: sandbox.env,
     notes: join(sandbox.root, "notes"),

@@ -1,17 +1,10 @@
 /** The language server's entry point: one process per editor, over stdio or Node IPC depending on the arguments. */
 
-import { setFlagsFromString } from "node:v8";
 import { createConnection } from "vscode-languageserver/node";
 import { cleanUpOnSignals } from "../../io/process/exitHandlers.ts";
 import { formatStackWithoutMessage } from "../../io/process/safeStack.ts";
 import { createConnectionLog } from "./log.ts";
 import { runLanguageServer } from "./serve.ts";
-
-// Parsing a long file allocates heavily, and V8 would permanently grow its young generation to 130 MB. Keep it at its initial
-// size; see `getServerNodeFlags`.
-setFlagsFromString("--semi-space-growth-factor=1");
-// Each plan of the changes leaves garbage in the old generation, which V8 would let grow to four times its live size.
-setFlagsFromString("--heap-growing-percent=100");
 
 cleanUpOnSignals();
 

@@ -57,14 +57,11 @@ test("the bundle runs where no cache can be written", () => {
   expect(run()).toBe("first");
 });
 
-test("the flags that a run sets are undone in time for the cache to be written", () => {
-  const toModule = (name: string): string => JSON.stringify(new URL(`../../../server/cli/${name}.ts`, import.meta.url).href);
-  const script = `
-    import { cachedDataVersionTag } from "node:v8";
-    import { delayOptimizingCompiler } from ${toModule("compilerFlags")};
-    import { limitHeapGrowth, limitHeapOfLongRun } from ${toModule("heapLimits")};
-    const tag = cachedDataVersionTag();
-    process.once("exit", () => console.log(cachedDataVersionTag() === tag));
-    for (const setFlags of [limitHeapOfLongRun, delayOptimizingCompiler, limitHeapGrowth]) setFlags();`;
-  expect(execFileSync(process.execPath, ["--input-type=module", "--eval", script], { encoding: "utf8" })).toBe("true\n");
+test("a run that has changed V8's flags leaves the cache as it is", () => {
+  const { run, write, findCache } = install();
+  run();
+  const saved = readFileSync(findCache());
+  write("bundle.cjs", `require("node:v8").setFlagsFromString("--heap-growing-percent=50"); ${printing("other")}`);
+  expect(run()).toBe("other");
+  expect(readFileSync(findCache()).equals(saved)).toBe(true);
 });
