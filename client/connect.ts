@@ -1,20 +1,64 @@
 /** The "Connect to Cluster" command: shows which programs, files and hosts are involved before connecting. */
 import * as vscode from "vscode";
-import { type DocumentPositionParams, targetClusterRequest } from "../shared/messages.ts";
-import { isSyncedWithServer } from "./documents.ts";
+import { type DocumentPositionParams, type TargetCluster, targetClusterRequest } from "../shared/messages.ts";
+import { isManifest, isSyncedWithServer } from "./documents.ts";
 import type { FeatureHost } from "./feature.ts";
+import { openByNameCommand } from "./liveObjects.ts";
 import { confirm, notify, promptToOpenSettings, promptToTrust } from "./plainText.ts";
 import { completeWalkthroughStep } from "./walkthrough.ts";
 
+/** The command that waits for trust. A later one replaces it, so that the user is asked once. */
+let waitingCommand: vscode.Disposable | undefined;
+
 /** `link`: a hover link belongs to the editor under the mouse, which may not be the active one. */
 export async function connect(host: FeatureHost, link: DocumentPositionParams | undefined): Promise<void> {
-  if (!vscode.workspace.isTrusted) return void promptToTrust("Trust this workspace to connect. Until then, no kubeconfig is read.");
-  const target = await host.request(targetClusterRequest, { uri: link?.uri ?? (await findSubjectUri()) });
-  if ("problem" in target) return void promptToOpenSettings(`Cannot connect: ${target.problem}.`, "cluster");
-  if (target.connected) void notify(`Already connected to context ${target.context} (${target.server}).`);
-  else if (await confirm(target.question, target.detail, "Connect")) await host.connections.add(target);
-  else return;
+  const uri = link?.uri ?? (await findSubjectUri());
+  const run = async (): Promise<void> => {
+    const newConnection = await askToConnect(host, uri);
+    // A link or a manifest shows the result in its own place.
+    if (newConnection !== undefined && link === undefined && !isManifestVisible()) void announceConnection(newConnection);
+  };
+  if (vscode.workspace.isTrusted) await run();
+  else void runOnceTrusted(host, run);
+}
+
+/** Offers to trust the workspace, and continues once it is trusted. Dismissing the offer cancels the command. */
+async function runOnceTrusted(host: FeatureHost, run: () => Promise<void>): Promise<void> {
+  waitingCommand?.dispose();
+  const listener = host.register(vscode.workspace.onDidGrantWorkspaceTrust(() => run().catch(host.logError)));
+  waitingCommand = listener;
+  if (!(await promptToTrust("Trust this workspace to connect. Until then, no kubeconfig is read."))) listener.dispose();
+}
+
+/** Returns the cluster if the user has now agreed to it. */
+async function askToConnect(host: FeatureHost, uri: string): Promise<TargetCluster | undefined> {
+  const target = await host.request(targetClusterRequest, { uri });
+  if ("problem" in target) {
+    void promptToOpenSettings(`Cannot connect: ${target.problem}.`, "cluster");
+    return undefined;
+  }
+  if (target.connected) {
+    void notify(`Already connected to context ${target.context} (${target.server}).`);
+    completeWalkthroughStep("connect");
+    return undefined;
+  }
+  if (!(await confirm(target.question, target.detail, "Connect"))) return undefined;
+  await host.connections.add(target);
   completeWalkthroughStep("connect");
+  return target;
+}
+
+function isManifestVisible(): boolean {
+  return vscode.window.visibleTextEditors.some(({ document }) => isManifest(document));
+}
+
+async function announceConnection({ context }: TargetCluster): Promise<void> {
+  const { button, command } =
+    vscode.workspace.workspaceFolders === undefined
+      ? { button: "Open Live Object…", command: openByNameCommand }
+      : { button: "Check Workspace", command: "fieldOwnership.checkWorkspace" };
+  if (await notify(`Connected to context ${context}. Open a manifest to see what its apply will do.`, { button }))
+    await vscode.commands.executeCommand(command);
 }
 
 /** The file decides which cluster is meant. Without one in sight or in a tab, the folder's settings do, or else the window's. */

@@ -18,7 +18,10 @@ export interface ConnectionStore {
 }
 
 interface StoredConnection extends ClusterConnection {
-  /** The hostname on which the connection was approved. VS Code shares one global state between the local machine and remote ones. */
+  /**
+   * Where the connection was approved: a remote hostname, or `localMachine`. VS Code shares one global state between the local machine
+   * and remote ones.
+   */
   readonly machine: string;
 }
 
@@ -28,6 +31,9 @@ interface StoredConnection extends ClusterConnection {
  */
 const connectionsKey = "agreedConnections";
 
+/** A laptop's hostname can change with its network, so it does not identify the machine of a local window. */
+const localMachine = "(local)";
+
 const contextOverridesKey = "chosenContexts";
 
 export function openConnectionStore(globalState: vscode.Memento, workspaceState: vscode.Memento): ConnectionStore & vscode.Disposable {
@@ -35,18 +41,21 @@ export function openConnectionStore(globalState: vscode.Memento, workspaceState:
   const contextEmitter = new vscode.EventEmitter<void>();
   const getContextOverrides = (): Readonly<Record<string, string>> => workspaceState.get(contextOverridesKey, {});
   const hostname = os.hostname();
+  const thisMachine = vscode.env.remoteName === undefined ? localMachine : hostname;
+  // Up to 0.3.0, a local window stored its hostname too.
+  const isOfThisMachine = ({ machine }: StoredConnection): boolean => machine === thisMachine || machine === hostname;
   const listStoredConnections = (): readonly StoredConnection[] => globalState.get<readonly StoredConnection[]>(connectionsKey, []);
   const listConnectionsExcept = (identity: string): readonly StoredConnection[] =>
-    listStoredConnections().filter((connection) => connection.machine !== hostname || connection.identity !== identity);
+    listStoredConnections().filter((connection) => !isOfThisMachine(connection) || connection.identity !== identity);
   const saveConnections = async (connections: readonly StoredConnection[]): Promise<void> => {
     await globalState.update("connections", undefined);
     await globalState.update(connectionsKey, connections);
     connectionsEmitter.fire();
   };
   return {
-    list: () => listStoredConnections().filter((connection) => connection.machine === hostname),
+    list: () => listStoredConnections().filter(isOfThisMachine),
     add: ({ context, server, identity }) =>
-      saveConnections([...listConnectionsExcept(identity), { context, server, identity, machine: hostname }]),
+      saveConnections([...listConnectionsExcept(identity), { context, server, identity, machine: thisMachine }]),
     remove: ({ identity }) => saveConnections(listConnectionsExcept(identity)),
     onChange: connectionsEmitter.event,
     getContextOverrides,

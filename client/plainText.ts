@@ -22,9 +22,11 @@ export async function promptToOpenManifest(): Promise<void> {
 
 export const manageTrustCommand = "workbench.trust.manage";
 
-/** Says why a command needs a trusted workspace, and offers to trust it. */
-export async function promptToTrust(reason: string): Promise<void> {
-  if (await notify(reason, { button: "Manage Workspace Trust" })) await vscode.commands.executeCommand(manageTrustCommand);
+/** Says why a command needs a trusted workspace, and offers to trust it. Returns whether the user took the offer. */
+export async function promptToTrust(reason: string): Promise<boolean> {
+  const wasClicked = await notify(reason, { button: "Manage Workspace Trust" });
+  if (wasClicked) await vscode.commands.executeCommand(manageTrustCommand);
+  return wasClicked;
 }
 
 /** Says what stands in the way, and offers the settings whose names start with `fieldOwnership.` and this prefix. */

@@ -7,7 +7,8 @@ const initialSampleFile = "shop/storefront.yaml";
 const initialCursorField = "replicas";
 
 export function registerSample({ extensionUri, globalStorageUri }: vscode.ExtensionContext): vscode.Disposable {
-  const sampleFolder = vscode.Uri.joinPath(globalStorageUri, "sample");
+  // In a local window, the storage has the scheme vscode-userdata. That would open as a virtual workspace, which disables this extension.
+  const sampleFolder = vscode.Uri.file(vscode.Uri.joinPath(globalStorageUri, "sample").fsPath);
   const isSampleOpen = vscode.workspace.workspaceFolders?.[0]?.uri.fsPath === sampleFolder.fsPath;
   if (isSampleOpen) completeWalkthroughStep("sample");
   // A window that was just opened for the sample has no tabs yet.

@@ -10,13 +10,7 @@ import { setTimeout } from "node:timers/promises";
 import { setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
 import { StreamMessageReader, StreamMessageWriter } from "vscode-languageserver/node";
-import {
-  type DryRunPlanResponse,
-  type DryRunResponse,
-  dryRunPlanRequest,
-  dryRunRequest,
-  serverHeapLimits,
-} from "../../shared/messages.ts";
+import { type DryRunPlanResponse, type DryRunResponse, dryRunPlanRequest, dryRunRequest, serverHeapLimits } from "../../shared/messages.ts";
 import { schemaFromOpenApi } from "../../shared/schema/fromOpenApi.ts";
 import { playHistory, playWrite, verdictOf } from "../cluster/play.ts";
 import { widget, widgets } from "../cluster/scenarios/customResources.ts";

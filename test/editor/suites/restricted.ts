@@ -50,12 +50,14 @@ export const run: () => Promise<void> = suite({
     await shows(".workspace-trust-editor", "Trust");
   },
 
-  "once trusted, the user can connect, but a workspace setting cannot": async () => {
+  "once trusted, the command resumes with its question, and a workspace setting does not answer it": async () => {
     await open("shop/settings.yaml");
     await click(".statusbar-item", "Restricted Mode");
     await shows(".workspace-trust-editor", "Trust");
     await click(".workspace-trust-editor .monaco-button", "Trust");
     await eventually("trust", () => vscode.workspace.isTrusted);
+    await shows(".monaco-dialog-box", "Connect to shop?");
+    await click(".monaco-dialog-box .monaco-button", "Cancel");
     await open("shop/settings.yaml");
     await eventually("the offer", async () => assert.equal(await statusBar(), "not connected · shop"));
     await sleep(1500); // longer than the debounce delay of cluster requests

@@ -56,6 +56,7 @@ const withoutChanges: Tests = {
     await click(".gettingStartedContainer .monaco-button", "Connect to Cluster");
     await agreeToConnect("shop");
     await shows(tick, "");
+    await shows(".notifications-toasts", "Connected to context shop");
   },
 };
 
