@@ -1,36 +1,47 @@
 import { execFileSync } from "node:child_process";
-import { readdirSync, readFileSync } from "node:fs";
+import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
 import path from "node:path";
 import { deflateRawSync } from "node:zlib";
-import { beforeAll, expect, test } from "vitest";
+import { marked } from "marked";
+import { afterAll, beforeAll, expect, test } from "vitest";
+import { parseRepository, stageExtension } from "../scripts/extensionFiles.ts";
 import { settingsFiles } from "../scripts/settingsDocs.ts";
 
 const root = path.resolve(import.meta.dirname, "..");
 
 /** Which source files and packages went into which bundle. */
 let bundles: Readonly<Record<string, readonly string[]>>;
+const folder = mkdtempSync(path.join(tmpdir(), "field-ownership-package-"));
+/** The folders that vsce packs, without and with a repository address. */
+const staged = { offline: path.join(folder, "offline"), published: path.join(folder, "published") };
+const address = "https://github.com/acme/ownership";
 /** Files of the .vsix, as vsce chooses them. */
 let packaged: readonly string[];
 
-beforeAll(() => {
-  const printed = (script: string, ...args: readonly string[]): string =>
-    execFileSync(process.execPath, [script, ...args], { cwd: root, encoding: "utf8" });
-  printed("esbuild.mjs");
+beforeAll(async () => {
+  execFileSync(process.execPath, ["esbuild.mjs"], { cwd: root });
   bundles = JSON.parse(readFileSync(path.join(root, "dist/bundles.json"), "utf8"));
-  packaged = printed("node_modules/@vscode/vsce/vsce", "ls", "--no-dependencies", "--readme-path", "docs/extension.md")
+  await stageExtension(staged.offline, undefined);
+  await stageExtension(staged.published, parseRepository(`${address}.git`, "v1.2.0"));
+  const vsce = path.join(root, "node_modules/@vscode/vsce/vsce");
+  packaged = execFileSync(process.execPath, [vsce, "ls", "--no-dependencies"], { cwd: staged.offline, encoding: "utf8" })
     .trim()
     .split(/\r?\n/)
     .sort();
-});
+}, 120_000);
+
+afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
 test("the .vsix holds these files and no others", () => {
   expect(packaged).toEqual([
     "CHANGELOG.md",
     "LICENSE",
+    "README.md",
     "dist/ThirdPartyNotices.txt",
     "dist/client.cjs",
     "dist/server.cjs",
-    ...filesIn("docs").filter((file) => file !== "docs/pictures/story.png"),
+    ...filesIn("docs").filter((file) => !["docs/extension.md", "docs/measurements.md", "docs/pictures/story.png"].includes(file)),
     ...filesIn("examples"),
     "package.json",
     ...filesIn("syntaxes"),
@@ -45,16 +56,63 @@ function filesIn(folder: string): readonly string[] {
 }
 
 test("the .vsix has at most 1.8 MB", () => {
-  const sizes = packaged.map((file) => deflateRawSync(readFileSync(path.join(root, file))).length);
+  const sizes = packaged.map((file) => deflateRawSync(readFileSync(path.join(staged.offline, file))).length);
   expect(sizes.reduce((sum, size) => sum + size, 0)).toBeLessThan(1.8e6);
 });
 
-test("the extension's README has no images or relative links", () => {
-  const text = readFileSync(path.join(root, "docs/extension.md"), "utf8");
-  expect(text).toContain("## Connect to my cluster in 30 seconds");
-  expect(text).not.toContain("npm ");
-  expect(text.match(/<img|\]\((?!https:)[^)]*\)/g)).toBeNull();
+/** The targets of a page's links and pictures, as a Markdown renderer finds them. */
+function listTargets(file: string): readonly string[] {
+  const html = marked.parse(readFileSync(file, "utf8"), { async: false });
+  return html.match(/(?<= (?:href|src)=")[^"]+/g) ?? [];
+}
+
+test.each(["offline", "published"] as const)("the %s .vsix has no dead link", (variant) => {
+  // VS Code shows these in web views that follow no relative link.
+  const webViewPages = ["README.md", "CHANGELOG.md", "docs/connect.md"];
+  const isAlive = (page: string, target: string): boolean => {
+    const [file = ""] = target.split("#");
+    if (file.startsWith(address)) return existsSync(path.join(root, file.replace(/^.*?\/(?:blob|raw)\/v1\.2\.0\//, "")));
+    if (file === "" || file.startsWith("https:")) return true;
+    const linked = path.posix.join(path.posix.dirname(page), file);
+    // vsce renames the files at the top.
+    return !webViewPages.includes(page) && linked.includes("/") && packaged.includes(linked);
+  };
+  const links = packaged
+    .filter((file) => file.endsWith(".md"))
+    .flatMap((page) => listTargets(path.join(staged[variant], page)).map((target) => ({ page, target })));
+  expect(links).toContainEqual({ page: "docs/editor.md", target: "pictures/changes-light.png" });
+  expect(links.filter(({ page, target }) => !isAlive(page, target))).toEqual([]);
 });
+
+test("without a repository, the extension's page has no picture, and a link out of the package keeps its text", () => {
+  const page = path.join(staged.offline, "README.md");
+  expect(readFileSync(page, "utf8")).toContain("## Connect to my cluster in 30 seconds");
+  expect(readFileSync(page, "utf8")).not.toContain("npm ");
+  expect(listTargets(page)).toEqual([]);
+  expect(readFileSync(path.join(staged.offline, "docs/command-line.md"), "utf8")).toContain(", install it and run");
+});
+
+test("with a repository, the extension's page has the animation and a picture", () => {
+  expect(listTargets(path.join(staged.published, "README.md"))).toEqual([
+    `${address}/raw/v1.2.0/docs/pictures/story.png`,
+    `${address}/raw/v1.2.0/docs/pictures/changes-light.png`,
+  ]);
+  expect(listTargets(path.join(staged.published, "docs/command-line.md"))).toContain(`${address}/blob/v1.2.0/README.md#install`);
+  expect(JSON.parse(readFileSync(path.join(staged.published, "package.json"), "utf8")).repository).toEqual({ type: "git", url: address });
+});
+
+test("a repository on GitLab has its own paths", () => {
+  expect(parseRepository("https://gitlab.com/acme/tools/ownership/", "HEAD")).toEqual({
+    url: "https://gitlab.com/acme/tools/ownership",
+    pagesUrl: "https://gitlab.com/acme/tools/ownership/-/blob/HEAD",
+    picturesUrl: "https://gitlab.com/acme/tools/ownership/-/raw/HEAD",
+  });
+});
+
+test.each(["git@github.com:acme/ownership.git", "http://github.com/acme/ownership", "https://user:token@github.com/acme/ownership"])(
+  "%s is refused as the repository's address",
+  (url) => expect(() => parseRepository(url, "HEAD")).toThrow("https://github.com/OWNER/NAME"),
+);
 
 test("the npm package runs standalone", () => {
   execFileSync(process.execPath, [path.join(root, "scripts/npmPackage.ts")]);

@@ -33,7 +33,9 @@ jobs:
           if [ $((minor % 2)) -eq 1 ]; then echo "prerelease=true" >>"$GITHUB_OUTPUT"; fi
       - run: npm ci
       - run: npm test
-      - run: npm run package -- ${{ steps.version.outputs.prerelease && '--pre-release' }}
+      - run: >-
+          npm run package -- --repository "$GITHUB_SERVER_URL/$GITHUB_REPOSITORY" --revision "$GITHUB_REF_NAME"
+          ${{ steps.version.outputs.prerelease && '--pre-release' }}
       - run: npm run package:npm
       - uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7.0.0
         with:

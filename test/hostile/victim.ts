@@ -20,9 +20,9 @@ import {
   approvedClustersNotification,
   dryRunPlanRequest,
   liveObjectRequest,
+  serverHeapLimits,
   statusMenuRequest,
   type TargetClusterResponse,
-  serverHeapLimits,
   targetClusterRequest,
   workspaceTrustedNotification,
 } from "../../shared/messages.ts";
