@@ -208,3 +208,6 @@ export function capitalize(text: string): string {
 export function truncate(text: string, maxLength: number): string {
   return text.length <= maxLength ? text : `${text.slice(0, maxLength - 1)}…`;
 }
+
+/** The note on an error that the change under review does not cause. */
+export const oldErrorNote = "The base has this error too";

@@ -1,6 +1,7 @@
 /** Groups the findings that have one cause, such as a missing CRD, so that reports for people show each cause once. */
 
 import { groupBy } from "../../../shared/fieldpath/collections.ts";
+import { oldErrorNote } from "../../../shared/ownership/words.ts";
 import { type FindingOccurrence, listOccurrences } from "../../unit/plan/public.ts";
 import type { Plan, PlanFinding } from "../../unit/types/public.ts";
 
@@ -13,7 +14,7 @@ export function groupFindingsByCause(plans: readonly Plan[]): readonly FindingGr
   return [...groupBy(occurrences, ({ finding }) => getCauseKey(finding)).values()];
 }
 
-/** Equal for findings that say the same, whatever their object and unit. */
-function getCauseKey({ code, severity, verdict, detail, advice, command }: PlanFinding): string {
-  return [code, severity, verdict, detail, advice, command?.line].join("\n");
+/** Equal for findings that say the same, whatever their object and unit. A new error is never folded into an old one. */
+function getCauseKey({ code, severity, verdict, detail, advice, command, notes = [] }: PlanFinding): string {
+  return [code, severity, verdict, detail, advice, command?.line, notes.includes(oldErrorNote)].join("\n");
 }

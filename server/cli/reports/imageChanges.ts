@@ -1,5 +1,7 @@
 /** The images that an apply changes, which a reviewer wants to see before any diff. */
 import { isList, isMap, stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
+import { readDocumentsAsKubectl } from "../../../shared/manifest/kubectlValues.ts";
+import { formatKindNamespaceName } from "../../io/files/public.ts";
 import type { InputChange } from "../../unit/types/public.ts";
 
 /** Lists each change as "registry/web:1.0 → 1.1". Covers pods, custom resources with an `image`, and the usual values of a chart. */
@@ -15,8 +17,11 @@ export function listImageChanges(before: Value | undefined, after: Value | undef
   return after.flatMap((item, index) => listImageChanges(itemsById.get(getId(item, index)) ?? findRenamed(index), item));
 }
 
-/** The same for the values of a chart that was not rendered, as "app.image.tag: 1.0 → 1.1". */
+/** The same for an input that was not rendered. Of a chart's values, each reads "app.image.tag: 1.0 → 1.1". */
 export function listImageValueChanges({ before, after }: InputChange): readonly string[] {
+  const formerObjects = indexObjects(before);
+  if (formerObjects.size > 0)
+    return [...indexObjects(after)].flatMap(([name, object]) => listImageChanges(formerObjects.get(name), object));
   const readImages = (text: string) =>
     text
       .split("\n")
@@ -26,6 +31,12 @@ export function listImageValueChanges({ before, after }: InputChange): readonly 
   return readImages(after).flatMap(([key, value]) =>
     (oldValues.get(key) ?? value) === value ? [] : `${key}: ${oldValues.get(key)} → ${value}`,
   );
+}
+
+function indexObjects(text: string): ReadonlyMap<string, Value> {
+  const objects = /^apiVersion: /m.test(text) ? readDocumentsAsKubectl(text).documents : [];
+  const isPublic = (object: Value): boolean => stringAt(object, "metadata", "name") !== undefined && stringAt(object, "kind") !== "Secret";
+  return new Map(objects.filter(isPublic).map((object) => [formatKindNamespaceName(object), object]));
 }
 
 function readImage(image: Value | undefined): string | undefined {

@@ -20,6 +20,7 @@ import {
   usesVariable,
 } from "./compareBuilds.ts";
 import { findChangedDocumentation } from "./documentation.ts";
+import { dropFilesListedOnOtherSide } from "./listedFiles.ts";
 import { findFormerRelease, matchMovedUnits } from "./movedUnits.ts";
 import { indexNamesakes } from "./namesakes.ts";
 import { findReach, haveSameDeclaration, isReferenceable, listDifferingObjects } from "./reach.ts";
@@ -74,6 +75,7 @@ export async function findAffectedUnits(sides: Sides): Promise<UnitChanges> {
   const { head, base, revision } = sides;
   await head.indexFiles(revision.changedFiles);
   await base.indexFiles(revision.changedFiles.map((file) => toMountPath(revision, file)));
+  dropFilesListedOnOtherSide(sides);
   const loadTexts = createTextLoader(sides);
   const changed = createFileClosure(sides, loadTexts);
   await changed.add(revision.changedFiles);

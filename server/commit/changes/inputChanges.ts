@@ -2,10 +2,11 @@
 
 import { basename, join } from "node:path";
 import { stringAt, stringsAt, type Value } from "../../../shared/fieldpath/value.ts";
+import type { ObjectKey } from "../../io/cluster/ports.ts";
 import { isWithin, kustomizationNames, readTextWithin, toMountPath } from "../../io/files/public.ts";
 import { getRepositoryRelativeName } from "../../repository/deployers/public.ts";
 import { locateWholeFile, parseLocatedDocuments } from "../../repository/render/public.ts";
-import type { InputChange, Plan } from "../../unit/types/public.ts";
+import type { InputChange, Plan, PlannedObject } from "../../unit/types/public.ts";
 import type { BuildRecords } from "./buildRecords.ts";
 import { listIncludingFolders, listUnitPaths, type Sides } from "./changedInputs.ts";
 import { listEncryptedChanges } from "./encryptedChanges.ts";
@@ -85,19 +86,27 @@ async function outlineInput(sides: Sides, plan: Plan, file: string, isUnrendered
 
   // The objects that a chart reads, such as its HelmRelease, are in the plan of the unit that applies them.
   if (plan.unit.source.kind === "chart" || file === plan.unit.declaredAt.file || documents.some(isEncrypted)) return undefined;
-  const differences = listDifferences(readWrittenObjects(textBefore, file), readWrittenObjects(textAfter, file)).flatMap(
-    ([, difference]) => {
-      const { key } = difference.after[0] ?? difference.before[0] ?? {};
-      const isPredicted = plan.objects.some(
-        ({ object, action }) => object.kind === key?.kind && object.name.includes(key.name) && (!isUnrendered || action !== "notChecked"),
-      );
-      return isPredicted ? [] : difference;
-    },
-  );
+  const isManifest = role === "manifest" || isListedAsResource(sides, file);
+  const writtenAfter = readWrittenObjects(textAfter, file);
+  // A build can add to a name, but a longer name may also be that of another object.
+  const isBuiltFrom = ({ object, file: source, removal }: PlannedObject, { kind, name }: ObjectKey): boolean =>
+    object.kind === kind &&
+    object.name.includes(name) &&
+    (source === file || removal !== undefined || !isManifest) &&
+    !writtenAfter.some(({ key }) => key.kind === kind && key.name.length > name.length && object.name.includes(key.name));
+  const differences = listDifferences(readWrittenObjects(textBefore, file), writtenAfter).flatMap(([, difference]) => {
+    const { key } = difference.after[0] ?? difference.before[0] ?? {};
+    const isPredicted = plan.objects.some(
+      (planned) => key && isBuiltFrom(planned, key) && (!isUnrendered || planned.action !== "notChecked"),
+    );
+    return isPredicted ? [] : difference;
+  });
   if (differences.length === 0) return undefined;
   // A patch or a generator's input may end up in a Secret, whatever kind it names.
-  if (role !== "manifest" && !isListedAsResource(sides, file)) return outlineValues(before, after, true);
-  return isUnrendered ? outlineObjects(differences) : undefined;
+  if (!isManifest) return outlineValues(before, after, true);
+  // A partial build leaves out the objects that depend on the missing part, and gives their files a gap.
+  const isLeftOut = plan.gaps.some((gap) => gap.file === file);
+  return isUnrendered || isLeftOut ? outlineObjects(differences) : undefined;
 }
 
 function findTextFormat(file: string): (typeof textFormats)[number] | undefined {

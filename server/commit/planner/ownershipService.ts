@@ -15,7 +15,7 @@ import { type BaseComparison, createBaseComparison } from "../changes/againstBas
 import { isOutOfReach } from "../changes/outOfReach.ts";
 import { createCommit } from "../ordering/commit.ts";
 import type { CommitUnit } from "../ordering/model.ts";
-import { createEnvironmentNamer } from "../placement/environments.ts";
+import { createEnvironmentLabeler } from "../placement/lookAlikes.ts";
 import { narrowByCluster } from "../placement/narrowByCluster.ts";
 import { createUnitPlacer, type PlanInCluster } from "../placement/placeUnits.ts";
 import { type FormerTexts, readCommittedVersions, readFormerTexts } from "../placement/unitEvidence.ts";
@@ -50,7 +50,7 @@ export function createOwnershipService(workspace: Workspace, serviceOptions: Ser
   let contextUnits: readonly ApplyUnit[] = [];
   let findClusterView: FindClusterView | undefined;
   let baseComparison: BaseComparison | undefined;
-  const nameEnvironment = createEnvironmentNamer(workspace);
+  const nameEnvironment = createEnvironmentLabeler(workspace);
   let change: ChangeSinceBase | undefined;
 
   const loadSharedCluster =

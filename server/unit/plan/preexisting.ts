@@ -2,6 +2,7 @@
 import { groupBy } from "../../../shared/fieldpath/collections.ts";
 import { printPath } from "../../../shared/fieldpath/printPath.ts";
 import { rewordFinding } from "../../../shared/ownership/finding.ts";
+import { oldErrorNote } from "../../../shared/ownership/words.ts";
 import { deployerOption, unusedFile } from "../../checks/rules/public.ts";
 import { type Revision, toWorkingTreePath } from "../../io/files/public.ts";
 import type { PlanFinding } from "../types/findings.ts";
@@ -15,9 +16,12 @@ export function mayBePreexisting({ code, severity, dataLoss, verdict }: PlanFind
   return (severity === "warning" || severity === "information") && dataLoss !== true && verdict !== "fails" && code !== unusedFile.code;
 }
 
+/** The positions that tools quote in their errors: "web.yaml:5:17", "line 5" and "column 17". */
+const positionPattern = /(?<=\.(?:ya?ml|json|tpl|txt|gotmpl)):\d{1,7}(?::\d{1,7})?|\b(?:line|column) \d{1,7}/g;
+
 /** Identifies a finding by what it says, which stays the same when its line moves. */
 function identifyAcrossRevisions({ code, object, path, detail }: PlanFinding): string {
-  return JSON.stringify([code, object?.kind, object?.namespace, object?.name, printPath(path), detail]);
+  return JSON.stringify([code, object?.kind, object?.namespace, object?.name, printPath(path), detail.replace(positionPattern, "")]);
 }
 
 /** `basePlan` applies the base to itself, or to the cluster of `plan`. */
@@ -58,7 +62,7 @@ export function findOldErrors(plan: Plan, basePlan: Plan, base: Revision): Reado
 export function noteOldErrors(plan: Plan, oldErrors: ReadonlySet<PlanFinding>): Plan {
   if (oldErrors.size === 0) return plan;
   const note = <F extends PlanFinding>(finding: F): F =>
-    oldErrors.has(finding) ? rewordFinding(finding, { notes: [...(finding.notes ?? []), "The base has this error too"] }) : finding;
+    oldErrors.has(finding) ? rewordFinding(finding, { notes: [...(finding.notes ?? []), oldErrorNote] }) : finding;
   const objects = plan.objects.map((object) => ({ ...object, findings: object.findings.map(note) }));
   return { ...plan, findings: plan.findings.map(note), objects };
 }

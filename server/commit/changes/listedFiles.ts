@@ -1,0 +1,37 @@
+/**
+ * A manifest that no unit lists is grouped with its neighbours, as a unit of plain manifests. When a change lists or unlists it, that group
+ * would seem to lose or gain its objects, although only the listing unit does.
+ */
+import path from "node:path";
+import { toMountPath, toWorkingTreePath } from "../../io/files/public.ts";
+import type { ApplyUnit } from "../../repository/deployers/public.ts";
+import type { InputFileText } from "../../unit/types/public.ts";
+import type { UnitTree } from "../selection/unitTree.ts";
+import type { Sides } from "./changedInputs.ts";
+
+/** Takes the files that a unit reads on the other side out of each side's units of plain manifests. */
+export function dropFilesListedOnOtherSide({ head, base, revision }: Sides): void {
+  dropFiles(head, base, (file) => toMountPath(revision, file));
+  dropFiles(base, head, (file) => toWorkingTreePath(revision, file));
+}
+
+function dropFiles(tree: UnitTree, other: UnitTree, toOtherPath: (file: string) => string): void {
+  function isListedOnOtherSide({ path: file, isNamed }: InputFileText): boolean {
+    if (file === undefined || isNamed || tree.files.getRules(file)?.manager !== undefined) return false;
+    const otherFile = toOtherPath(file);
+    const isListed = other.catalog.findUnitsUsing(otherFile).some((unit) => !isFolderItself(unit, path.dirname(otherFile)));
+    return isListed && other.inputTexts.has(otherFile) && tree.catalog.findUnitsUsing(file).length === 0;
+  }
+  for (const [id, selection] of tree.selections) {
+    if (selection.unit.source.kind !== "files" || selection.isUnused || selection.isRequested) continue;
+    const inputs = selection.inputs.filter((input) => !isListedOnOtherSide(input));
+    if (inputs.length === selection.inputs.length) continue;
+    if (inputs.length === 0) tree.selections.delete(id);
+    else tree.selections.set(id, { ...selection, inputs });
+  }
+}
+
+/** A kustomization that is put beside plain manifests, or taken away, continues their unit. */
+function isFolderItself({ deployer, source }: ApplyUnit, folder: string): boolean {
+  return deployer === undefined && source.kind === "kustomization" && source.folder === folder;
+}

@@ -1,0 +1,41 @@
+/** Tells apart the units of one name whose folders and destinations do not show which cluster each is for. */
+import { equalValues } from "../../../shared/fieldpath/compare.ts";
+import { stringAt, valueAt } from "../../../shared/fieldpath/value.ts";
+import { formatKindAndName } from "../../io/files/public.ts";
+import { listUnitAndAncestors, type Workspace } from "../../repository/catalog/public.ts";
+import { type ApplyUnit, getRepositoryRelativeName } from "../../repository/deployers/public.ts";
+import { createEnvironmentNamer } from "./environments.ts";
+
+/** Returns a function that names a unit's environment for a report. Where a namesake has the same, it adds what declares the unit. */
+export function createEnvironmentLabeler(workspace: Workspace): (unit: ApplyUnit) => string | undefined {
+  const nameEnvironment = createEnvironmentNamer(workspace);
+  const nameFile = ({ declaredAt }: ApplyUnit): string =>
+    getRepositoryRelativeName(declaredAt.file, workspace.files.getWorkspaceScope().repositoryRoots);
+  const getOutermost = (unit: ApplyUnit): ApplyUnit => listUnitAndAncestors(unit).at(-1) ?? unit;
+  /** The first of these that tells the units apart is used. */
+  const originNamers: readonly ((unit: ApplyUnit) => string)[] = [
+    (unit) => nameFile(getOutermost(unit)),
+    nameFile,
+    (unit) => getOutermost(unit).name,
+    ({ deployer }) => formatKindAndName(deployer?.generatedBy ?? deployer?.value),
+  ];
+  return (unit) => {
+    const environment = nameEnvironment(unit);
+    if (unit.deployer === undefined) return environment;
+    const lookAlikes = workspace.catalog
+      .findDeployedUnitsNamed(unit.name)
+      .filter((other) => other.id !== unit.id && isOtherInstance(unit, other) && nameEnvironment(other) === environment);
+    if (lookAlikes.length === 0) return environment;
+    const origin = originNamers.find((nameOrigin) => lookAlikes.every((other) => nameOrigin(other) !== nameOrigin(unit)))?.(unit);
+    if (origin === undefined) return environment;
+    return environment === undefined ? origin : `${environment}, ${origin}`;
+  };
+}
+
+/** Whether two units have the same deployer object by name, and are not mere copies of one declaration. */
+function isOtherInstance(unit: ApplyUnit, other: ApplyUnit): boolean {
+  const [own, others] = [unit, other].map(({ deployer }) => deployer?.value);
+  if (stringAt(own, "kind") !== stringAt(others, "kind") || unit.deployer?.namespace !== other.deployer?.namespace) return false;
+  const hasOtherParent = unit.parent !== undefined && other.parent !== undefined && unit.parent.id !== other.parent.id;
+  return hasOtherParent || !equalValues(valueAt(own, "spec") ?? null, valueAt(others, "spec") ?? null);
+}
