@@ -10,8 +10,11 @@ import type { LensStep, LocatedLens } from "../../unit/types/public.ts";
 
 /** A lens is grey text, and the icon of the quick fixes marks the one to click. */
 const fixPrefix = "$(lightbulb) Fix: ";
+/** A lens has no colour of its own, so a failure has the icon that the status item has for it. */
+const failurePrefix = "$(error) ";
 
-export function toCodeLenses(document: TextDocument, { range, title, opens, unit, object, steps = [] }: LocatedLens): CodeLens[] {
+export function toCodeLenses(document: TextDocument, lens: LocatedLens): CodeLens[] {
+  const { range, title, opens, unit, object, isFailure, steps = [] } = lens;
   const position = document.positionAt(range.start);
   const { uri } = document;
   const openMenu = { command: showStatusMenuCommand, arguments: [{ uri, position }] };
@@ -34,7 +37,7 @@ export function toCodeLenses(document: TextDocument, { range, title, opens, unit
     }
   }
 
-  const verdict = { title: escapeTitle(title), ...(opens === "preview" ? openPreview : openMenu) };
+  const verdict = { title: (isFailure ? failurePrefix : "") + escapeTitle(title), ...(opens === "preview" ? openPreview : openMenu) };
   return [verdict, ...steps.map(toStepCommand)].map((command) => ({ range: { start: position, end: position }, command }));
 }
 

@@ -42,7 +42,11 @@ export function listLenses(context: QueryContext, file: OpenFile): readonly Loca
   const getRank = ({ plan }: PlannedFileUnit): number => rankByUrgency(summarize([plan]).outcome);
   const ownUnits = units.filter(isOwnUnit).sort((a, b) => getRank(a) - getRank(b));
   const objectLenses = ownUnits.flatMap((unit) => listObjectLenses(context, file, unit, units, unitLenses.length > 0));
-  if (unitLenses.length + objectLenses.length > 0) return joinVerdicts(file, objectLenses, unitLenses);
+  // A template's failing object has the verdict and the fix of its release.
+  const isRepeated = ({ unit, outcome }: Verdict): boolean =>
+    file.role.kind === "template" && outcome === "fail" && objectLenses.some((lens) => lens.unit === unit && lens.outcome === "fail");
+  const distinctUnitLenses = unitLenses.filter((lens) => !isRepeated(lens));
+  if (unitLenses.length + objectLenses.length > 0) return joinVerdicts(file, objectLenses, distinctUnitLenses);
   // A patch or a generator's input has no object to put a lens on.
   const overlays = units.filter(({ build, relation }) => relation === "applies" && build && !build.release);
   return overlays.flatMap((unit) => addUnitSteps(context, file, unit, createPreviewLens(unit.plan)));
@@ -72,7 +76,7 @@ function joinVerdicts(file: OpenFile, objectVerdicts: readonly Verdict[], unitVe
   });
   // Releases have no object in a chart's or a values file, and each needs a lens that opens its preview.
   const getPlace = (verdict: Verdict): unknown =>
-    verdict.object === undefined && ["chart", "values"].includes(file.role.kind) ? verdict : getStart(verdict);
+    verdict.object === undefined && ["chart", "values"].includes(file.role.kind) ? verdict : findLineStart(file.text, getStart(verdict));
   return [...groupBy([...objectVerdicts, ...movedVerdicts], getPlace).values()].flatMap((verdicts) => {
     const sorted = [...verdicts].sort((a, b) => rankByUrgency(a.outcome) - rankByUrgency(b.outcome));
     const titles = [...new Set(sorted.map(({ title }) => title))];
@@ -80,6 +84,10 @@ function joinVerdicts(file: OpenFile, objectVerdicts: readonly Verdict[], unitVe
     const title = [...titles.slice(0, maxVerdictsPerLens), ...rest].join(" · ");
     return sorted.slice(0, 1).map(({ outcome, ...lens }) => ({ ...lens, title, ...(outcome === "fail" && { isFailure: true as const }) }));
   });
+}
+
+function findLineStart(text: string, offset: number): number {
+  return offset === 0 ? 0 : text.lastIndexOf("\n", offset - 1) + 1;
 }
 
 function createUnitLens(file: OpenFile, unit: PlannedFileUnit, units: readonly PlannedFileUnit[]): Verdict | undefined {
@@ -112,7 +120,13 @@ function createPreviewLens(plan: Plan): LocatedLens | undefined {
   const summary = summarize([plan]);
   if (summary.outcome === "notChecked" && summary.counts.unchanged === 0) return undefined;
   const title = `Preview ${plan.unit.name}: ${appendVerdict(describeSummary(summary), [plan])}`;
-  return { range: { start: 0, end: 0 }, title, opens: "preview", unit: plan.unit.id };
+  return {
+    range: { start: 0, end: 0 },
+    title,
+    opens: "preview",
+    unit: plan.unit.id,
+    ...(summary.outcome === "fail" && { isFailure: true }),
+  };
 }
 
 /** Formats the title of a release's lens, such as "Upgrade of shop will fail: 4 conflicts". */

@@ -205,7 +205,7 @@ export const run: () => Promise<void> = suite({
     const document = await open("web.yaml");
     await eventually("a lens", async () => assert.ok((await lenses())[0]?.startsWith(conflict)));
     await edit(document, "replicas: 3", "replicas: [3");
-    assert.ok((await titlesOf(document))[0]?.startsWith(conflict));
+    assert.ok((await titlesOf(document))[0]?.startsWith(`$(error) ${conflict}`));
     assert.equal(await statusBar(), "1 apply conflict · admin");
   },
 

@@ -72,7 +72,16 @@ export function listChangeLenses(
     const target = { ...(plan && plan.unit.source.kind !== "files" && { unit: plan.unit.id }), ...(planned && { object: planned.object }) };
     if (lensesByDocument.has(document)) return;
     const steps = stepsByDocument.get(document) ?? listOwnSteps(document, plan);
-    lensesByDocument.set(document, { range: { start, end: start }, title, opens: "preview", ...target, steps });
+    // A loss has a sign of its own.
+    const isFailure = !stepsByDocument.has(document) && (planned?.action ?? (plan && summarize([plan]).outcome)) === "fail";
+    lensesByDocument.set(document, {
+      range: { start, end: start },
+      title,
+      opens: "preview",
+      ...target,
+      steps,
+      ...(isFailure && { isFailure }),
+    });
   }
   const describeUnit = (plan: Plan): string => prefixUnitName(getUnitName(plan), appendVerdict(describeSummary(summarize([plan])), [plan]));
   const sortedPlans = [...plans].sort((a, b) => rankByUrgency(summarize([a]).outcome) - rankByUrgency(summarize([b]).outcome));
@@ -120,7 +129,8 @@ export function listOutdatedLenses(ownLenses: readonly LocatedLens[], lastLenses
     const start = starts[document];
     if (ownByDocument.has(document) || lens === undefined || start === undefined) return [];
     const offset = Math.min(Math.max(start, lens.range.start), (starts[document + 1] ?? text.length) - 1);
-    return { ...lens, range: { start: offset, end: offset }, title: checkingTitle, steps: [] };
+    const { isFailure: _, ...withoutVerdict } = lens;
+    return { ...withoutVerdict, range: { start: offset, end: offset }, title: checkingTitle, steps: [] };
   });
   return [...ownLenses.map((lens) => (lens.isFailure ? lens : { ...lens, title: checkingTitle, steps: [] })), ...keptLenses];
 }

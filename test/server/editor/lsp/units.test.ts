@@ -54,7 +54,7 @@ test.each(["namespace: shop", "# changes nothing"])("a closed file's finding cou
   expect(menu.errors).toMatchObject([{ uri: uriOf("base/web.yaml"), message: expect.stringMatching(/^the autoscaler sets replicas/) }]);
   const lenses = await editor.connection.sendRequest(CodeLensRequest.type, { textDocument: { uri } });
   expect(lenses?.map(({ command }) => command?.title)).toEqual([
-    "Preview prod: 1 apply conflict",
+    "$(error) Preview prod: 1 apply conflict",
     removeUnownedLens,
     "Show the conflict in another file",
   ]);
@@ -87,7 +87,7 @@ test("a base of several overlays shows the verdict of each", async () => {
   expect(found.filter(({ severity }) => severity === 1)).toMatchObject([{ message: expect.stringMatching(/^Apply of prod will fail/) }]);
   const lenses = await editor.connection.sendRequest(CodeLensRequest.type, { textDocument: { uri } });
   expect(lenses?.map(({ command }) => command?.title)).toEqual([
-    "Apply of prod will fail (1 apply conflict) · dev: No change to this file's objects",
+    "$(error) Apply of prod will fail (1 apply conflict) · dev: No change to this file's objects",
     removeUnownedLens,
   ]);
   expect(editor.statuses.get(uri)?.text).toBe("prod: 1 apply conflict · dev: no change");
