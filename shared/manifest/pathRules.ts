@@ -53,9 +53,13 @@ export interface PathRule {
   readonly roles?: Readonly<Record<string, ConfigurableRole>>;
   /** The causes and kinds that need not be checked. */
   readonly outOfScope?: readonly string[];
+  readonly dataKinds?: DataKindSettings;
   /** False keeps the files out of the list of changed files that were not checked. */
   readonly deploymentInput?: boolean;
 }
+
+/** Whether the objects of a kind hold data, by `Kind` or `Kind.group`. It overrides all other evidence. */
+export type DataKindSettings = Readonly<Record<string, boolean>>;
 
 /** A suppression of findings. */
 interface FindingSuppression {
@@ -190,6 +194,7 @@ const knownRuleKeys = [
   "us",
   "roles",
   "outOfScope",
+  "dataKinds",
   "deploymentInput",
 ];
 const knownIgnoreKeys = ["code", "reason", "field", "until"];
@@ -238,6 +243,7 @@ class PathRulesReader {
       ...Object.fromEntries(plainStringKeys.map((key) => [key, this.readString(rulePath, item, key)])),
       values: readIfSet("values", this.readValuesFiles),
       outOfScope: readIfSet("outOfScope", this.readScopeNames),
+      dataKinds: readIfSet("dataKinds", this.readDataKinds),
       deploymentInput: this.readBoolean(rulePath, item, "deploymentInput"),
       chart: this.readChart(rulePath, item),
     };
@@ -291,6 +297,15 @@ class PathRulesReader {
     const entries = [...value].flatMap(([name, displayName]) => {
       if (typeof displayName === "string" && displayName.trim() !== "") return [[name, displayName] as const];
       return this.reportWarning([...settingPath, field(name)], `the alias of ${name} must be a text`) ?? [];
+    });
+    return Object.fromEntries(entries);
+  }
+
+  private readDataKinds(settingPath: FieldPath, value: Value): PathRule["dataKinds"] {
+    if (!isMap(value)) return this.reportWarning(settingPath, "dataKinds must be a map of kinds, such as {Ledger.example.com: true}");
+    const entries = [...value].flatMap(([kind, holdsData]) => {
+      if (typeof holdsData === "boolean" && /^[A-Za-z][\w.-]*$/.test(kind)) return [[kind, holdsData] as const];
+      return this.reportWarning([...settingPath, field(kind)], "an entry of dataKinds is Kind or Kind.group, with true or false") ?? [];
     });
     return Object.fromEntries(entries);
   }

@@ -7,6 +7,7 @@ import type { ManagerIdentity } from "../apply/model.ts";
 import type { FieldPath } from "../fieldpath/pathElement.ts";
 import type { Value } from "../fieldpath/value.ts";
 import type { ComparisonPolicy } from "./comparison/model.ts";
+import type { DataFate } from "./data/model.ts";
 import type { FieldSelector } from "./fieldSelector.ts";
 import type { FindingStatement, Severity } from "./finding.ts";
 
@@ -199,6 +200,8 @@ export interface Protection {
 
 export interface PrunedObject extends PrunePolicy {
   readonly live: Value;
+  /** Set if more evidence than `live` was at hand. */
+  readonly dataFate?: DataFate | undefined;
   /** Whether the deployer's next run keeps the object once it has `keepAnnotation`. Evaluated only with `keepsManualAnnotation`. */
   readonly isKeptIfAnnotated?: boolean;
   /** Whether deleting the object also deletes the objects that it deployed. */

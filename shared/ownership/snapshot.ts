@@ -4,7 +4,7 @@ import type { FieldPath } from "../fieldpath/pathElement.ts";
 import type { FieldSet } from "../fieldpath/set.ts";
 import type { Value } from "../fieldpath/value.ts";
 import type { ManifestDocument, ManifestObject, ObjectKey, UndeployedFile } from "../manifest/model.ts";
-import type { ConfigurableRole } from "../manifest/pathRules.ts";
+import type { ConfigurableRole, DataKindSettings } from "../manifest/pathRules.ts";
 import type { SchemaType } from "../schema/model.ts";
 import type { PodPolicies } from "./admission/model.ts";
 import type { ApplyPolicy, PrunedObject, ReleaseUninstall } from "./applyPolicy.ts";
@@ -105,6 +105,7 @@ export interface Snapshot {
   /** The findings to suppress in this file. */
   readonly ignores: readonly RuleSuppression[];
   readonly names: ManagerNameSettings;
+  readonly dataKinds?: DataKindSettings | undefined;
 }
 
 /** A release, Kustomization, HelmRelease or Application that has applied an object besides the object's own unit. */

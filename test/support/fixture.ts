@@ -111,7 +111,7 @@ export function readFixture(source: string): Fixture {
       levels,
       reinstall: findReinstall(
         { answer: (_, key) => (key.kind === object.kind ? live : { state: "pending" }) },
-        { kubeconfig: undefined, context: undefined, namespace: undefined },
+        { target: { kubeconfig: undefined, context: undefined, namespace: undefined }, dataKinds: undefined },
         readObjectKey(object.value),
         object.value,
       ),

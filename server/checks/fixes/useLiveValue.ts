@@ -2,13 +2,13 @@ import { equalPaths, type FieldPath } from "../../../shared/fieldpath/pathElemen
 import { printPath } from "../../../shared/fieldpath/printPath.ts";
 import { isList, isMap, listAt, stringAt, type Value } from "../../../shared/fieldpath/value.ts";
 import { findNotationDifferences } from "../../../shared/ownership/compareValues.ts";
+import { listClaimTemplateNames } from "../../../shared/ownership/data/judgeDeletion.ts";
 import { isFilledByClusterIfOmitted } from "../../../shared/ownership/fields/injectedFields.ts";
 import { getUpToDateLiveObject, type Snapshot } from "../../../shared/ownership/snapshot.ts";
 import { compareCollections } from "../../../shared/ownership/text/changeText.ts";
 import { findImmutableFieldChanges } from "../../../shared/ownership/validation/immutable.ts";
 import { formatList } from "../../../shared/ownership/words.ts";
 import { valueAtPath } from "../../../shared/typed/atPath.ts";
-import { listClaimTemplateNames } from "../rules/advice/dataLoss.ts";
 import type { FixProvider } from "./fix.ts";
 import { buildLiveValueEdits } from "./keepLive/writeLiveValue.ts";
 import { fitFieldIntoTitle, fitValueIntoTitle } from "./titles.ts";

@@ -3,9 +3,13 @@
 import type { FieldPath } from "../../../shared/fieldpath/pathElement.ts";
 import { fieldPath, isAtOrBelow } from "../../../shared/fieldpath/pathElement.ts";
 import { printPath } from "../../../shared/fieldpath/printPath.ts";
+import { judgeDeletion } from "../../../shared/ownership/data/judgeDeletion.ts";
+import { isRetentionKey } from "../../../shared/ownership/data/retention.ts";
+import { isStorageKey } from "../../../shared/ownership/data/storageRequests.ts";
 import { isBookkeepingField, isDeletionProtection, isDeployerMetadata } from "../../../shared/ownership/deployers.ts";
 import type { DifferingField } from "../../../shared/ownership/fields/valueDifferences.ts";
 import type { Snapshot } from "../../../shared/ownership/snapshot.ts";
+import { isBuiltInKind } from "../../../shared/schema/bundled.ts";
 import { isSecretData } from "../rules/advice/secrets.ts";
 
 /** Gravest first. `permissions` includes identity, and `bookkeeping` is the labels and annotations that tools keep for themselves. */
@@ -46,8 +50,17 @@ const categoryRules: readonly CategoryRule[] = [
   },
 ];
 
-export function categorizeField({ object }: Pick<Snapshot, "object">, path: FieldPath): ConsequenceCategory {
-  if (isDeletionProtection(path)) return "data";
+type DataSubject = Pick<Snapshot, "object" | "dataKinds">;
+
+/** Whether the field is such a setting of a custom resource that holds data. Built-in kinds have `categoryRules`. */
+function isDataSetting({ object, dataKinds }: DataSubject, path: FieldPath, isSettingKey: (key: string) => boolean): boolean {
+  if (isBuiltInKind(object) || !path.some((step) => step.kind === "field" && isSettingKey(step.name))) return false;
+  return !["none", "exempt"].includes(judgeDeletion(object.value, { dataKinds }).kind);
+}
+
+export function categorizeField(snapshot: DataSubject, path: FieldPath): ConsequenceCategory {
+  const { object } = snapshot;
+  if (isDeletionProtection(path) || isDataSetting(snapshot, path, (key) => isStorageKey(key) || isRetentionKey(key))) return "data";
   const isMetadata = isAtOrBelow(path, fieldPath("metadata"));
   if (isMetadata && (isDeployerMetadata(path) || isBookkeepingField(path))) return "bookkeeping";
   const rule = categoryRules.find(
@@ -57,8 +70,8 @@ export function categorizeField({ object }: Pick<Snapshot, "object">, path: Fiel
 }
 
 /** Whether changing a live value destroys what may have no other copy, or ends the protection of such a thing. */
-export function destroysValue(snapshot: Pick<Snapshot, "object">, { path, after }: DifferingField): boolean {
-  if (isSecretData(snapshot, path) || isDeletionProtection(path)) return true;
+export function destroysValue(snapshot: DataSubject, { path, after }: DifferingField): boolean {
+  if (isSecretData(snapshot, path) || isDeletionProtection(path) || isDataSetting(snapshot, path, isRetentionKey)) return true;
   if (snapshot.object.kind === "PersistentVolume" && /^\.spec\.(?:claimRef|persistentVolumeReclaimPolicy)/.test(printPath(path)))
     return true;
   return after === undefined && ["finalizers", "ownerReferences"].some((key) => isAtOrBelow(path, fieldPath("metadata", key)));

@@ -22,6 +22,7 @@ import {
 } from "../../../shared/fieldpath/value.ts";
 import type { Range } from "../../../shared/manifest/model.ts";
 import { findNotationDifferences } from "../../../shared/ownership/compareValues.ts";
+import { deletesClaims } from "../../../shared/ownership/data/judgeDeletion.ts";
 import { podTemplatePath, rollsOutTemplateChanges } from "../../../shared/ownership/fields/changedFields.ts";
 import type { DifferingField } from "../../../shared/ownership/fields/valueDifferences.ts";
 import { splitDifference } from "../../../shared/ownership/fields/valueDifferences.ts";
@@ -32,7 +33,7 @@ import { isBuiltInKind } from "../../../shared/schema/bundled.ts";
 import type { SchemaType } from "../../../shared/schema/model.ts";
 import type { MapFieldOrListItem } from "../../../shared/typed/atPath.ts";
 import { listValueChildren, typeAtPath, valueAtPath } from "../../../shared/typed/atPath.ts";
-import { deletesClaims, readReplicas } from "../rules/advice/dataLoss.ts";
+import { readReplicas } from "../rules/advice/dataLoss.ts";
 import type { ConsequenceCategory } from "./categories.ts";
 import { categorizeField, compareByCategory, destroysValue } from "./categories.ts";
 import { describeDifference, nameField } from "./differenceText.ts";

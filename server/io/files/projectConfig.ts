@@ -1,7 +1,7 @@
 /**
  * Resolves a file's project config: only the nearest `.field-ownership.yaml` up to the workspace folder applies. All matching
- * rules are merged key by key, later ones winning. A rule that names a manager resets the apply options; severities, ignores, names and
- * `outOfScope` accumulate.
+ * rules are merged key by key, later ones winning. A rule that names a manager resets the apply options; severities, ignores, names,
+ * `outOfScope` and `dataKinds` accumulate.
  */
 
 import path from "node:path";
@@ -176,6 +176,7 @@ function mergeConfigEntries({ rules }: ProjectConfig, isEntryApplicable: (index:
       ...((mergedRules.ignores || rule.ignores) && { ignores: [...(mergedRules.ignores ?? []), ...(rule.ignores ?? [])] }),
       ...((mergedRules.aliases || rule.aliases) && { aliases: { ...mergedRules.aliases, ...rule.aliases } }),
       ...((mergedRules.outOfScope || rule.outOfScope) && { outOfScope: [...(mergedRules.outOfScope ?? []), ...(rule.outOfScope ?? [])] }),
+      ...((mergedRules.dataKinds || rule.dataKinds) && { dataKinds: { ...mergedRules.dataKinds, ...rule.dataKinds } }),
       ...((mergedRules.roles || rule.roles) && { roles: { ...mergedRules.roles, ...rule.roles } }),
       ...((mergedRules.us || rule.us) && { us: [...(mergedRules.us ?? []), ...(rule.us ?? [])] }),
     };

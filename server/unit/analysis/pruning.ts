@@ -34,6 +34,7 @@ import type { SessionSources } from "../liveState/sources.ts";
 import type { OpenFile } from "../openFiles/openFile.ts";
 import { type ClusterObjectKey, getTargetId } from "../openFiles/targets.ts";
 import { type CascadedRemovals, findCascadedRemovals } from "./cascade.ts";
+import { type DataScope, fetchOwnedClaims, judgeRemovals, listDeletingVolumes } from "./dataEvidence.ts";
 import type { PlacementResolver } from "./placements.ts";
 import {
   createRemovalFindings,
@@ -59,8 +60,9 @@ export interface PruneAnalyzer extends RemovalFindings {
    * Returns what applying the file removes, as the same object while the content is unchanged. Undefined if no deployer applies the file.
    */
   getRemovals(file: OpenFile): Removals | undefined;
-  /** Returns the live objects that the given object replaces. */
-  listLiveObjectsReplacedBy(file: OpenFile, key: ObjectKey): readonly Value[];
+  listObjectsReplacedBy(file: OpenFile, key: ObjectKey): readonly RemovedObject[];
+  /** Reads the claims that the deleted objects may own. Their volumes then appear among the prune candidates. */
+  fetchOwnedClaims(file: OpenFile, maxAgeMs: number): Promise<void>;
 }
 
 export interface Removals {
@@ -70,7 +72,7 @@ export interface Removals {
   readonly objects: readonly RemovedObject[];
   /** The removals that get no finding: the remaining objects deleted by cascade, and generated objects that only get another hash. */
   readonly expected: readonly RemovedObject[];
-  /** See `CascadedRemovals.keys`. */
+  /** The objects that the caller must read: those of a cascade, and the volumes of deleted claims. */
   readonly cascadeKeysToRead: readonly ObjectKey[];
   /** Why the list of removals may be incomplete. */
   readonly gaps: readonly NotCheckedReason[];
@@ -83,6 +85,7 @@ export type RenderWholeUnit = (file: OpenFile, controller: DeployerObject | unde
 interface UnitInCluster {
   readonly id: string;
   readonly target: ClusterTarget;
+  readonly dataKinds: DataScope["dataKinds"];
   readonly unit: ApplyUnit | undefined;
   readonly deployer: Deployer;
   readonly controller: DeployerObject | undefined;
@@ -100,7 +103,7 @@ interface InventoryComparison extends UnitInCluster {
 
 export function createPruneAnalyzer(sources: SessionSources, placements: PlacementResolver, renderUnit: RenderWholeUnit): PruneAnalyzer {
   const { graph, live, inventories, documentCache } = sources;
-  const unitSummaries = graph.createInputTable<RenderedUnitSummary>(
+  const unitSummaries = graph.createInputTable<RenderedUnitSummary & Pick<DataScope, "deletingVolumes">>(
     (before, after) => before.findDisablingHelmValue === after.findDisablingHelmValue && isSameJson(before, after),
   );
   /** The running or finished render of each unit, by subject ID. The value is undefined once the render is out of date. */
@@ -169,11 +172,12 @@ export function createPruneAnalyzer(sources: SessionSources, placements: Placeme
     const gaps = isPruningEnabled
       ? [...Array.from(unreadKeysByCause, describeUnreadObjects), inventory.gap, describeIncompleteDiff(incompleteReason)]
       : [];
-    return mergeCascadedRemovals(objects, findCascadedRemovals(live, target, objects, summary?.objects ?? []), gaps);
+    const scope = { target, dataKinds: subject.dataKinds, deletingVolumes: summary?.deletingVolumes };
+    return mergeCascadedRemovals(sources, scope, objects, findCascadedRemovals(live, target, objects, summary?.objects ?? []), gaps);
   }
 
   function getInventoryComparison(file: OpenFile, controller: DeployerObject | undefined): InventoryComparison | undefined {
-    const { target, unit } = file;
+    const { target, unit, dataKinds } = file;
     const config = readDeployerConfig(live, file, controller);
     const deployer = findDeployer(config);
     if (deployer === undefined) return undefined;
@@ -184,8 +188,8 @@ export function createPruneAnalyzer(sources: SessionSources, placements: Placeme
     const chartUnitId = unit?.source.kind === "chart" ? unit.id : "";
     const id =
       controller === undefined ? file.uri : [controller.file, deployer.kind, controller.namespace, controller.name, chartUnitId].join("\n");
-    const key = [getTargetId(target), release?.namespace, release?.name, newNamespace, chartUnitId].join("\n");
-    const subject = { id, target, unit, deployer, controller, release, newNamespace };
+    const key = [getTargetId(target), release?.namespace, release?.name, newNamespace, chartUnitId, JSON.stringify(dataKinds)].join("\n");
+    const subject = { id, target, dataKinds, unit, deployer, controller, release, newNamespace };
     return getOrCompute(getComparisonCache(controller ?? file), key, () => createInventoryComparison(subject));
   }
 
@@ -217,7 +221,7 @@ export function createPruneAnalyzer(sources: SessionSources, placements: Placeme
         renderUnit(file, controller).then((renderedUnit) => {
           if (renderPromisesById.get(id) !== renderPromise || renderedUnit === "unfinished") return;
           if (renderedUnit === undefined) unitSummaries.delete(id);
-          else unitSummaries.set(id, summarizeUnit(renderedUnit));
+          else unitSummaries.set(id, { ...summarizeUnit(renderedUnit), deletingVolumes: listDeletingVolumes(renderedUnit.rendering) });
         });
       renderPromisesById.set(id, renderPromise);
       await renderPromise;
@@ -231,24 +235,37 @@ export function createPruneAnalyzer(sources: SessionSources, placements: Placeme
       const keys = (deriveInventoryComparison(file).get()?.diff.get().missing ?? []).map(({ key }) => key);
       return [...keys, ...(getRemovals(file)?.cascadeKeysToRead ?? [])].map((key) => ({ target: file.target, key }));
     },
-    listLiveObjectsReplacedBy: (file, { kind, name, namespace }) =>
-      (getRemovals(file)?.objects ?? []).flatMap(({ successor, live }) =>
-        successor?.kind === kind && successor.name === name && (namespace === undefined || namespace === successor.namespace) ? [live] : [],
+    listObjectsReplacedBy: (file, { kind, name, namespace }) =>
+      (getRemovals(file)?.objects ?? []).filter(
+        ({ successor }) =>
+          successor?.kind === kind && successor.name === name && (namespace === undefined || namespace === successor.namespace),
       ),
+    async fetchOwnedClaims(file, maxAgeMs) {
+      const removals = getRemovals(file);
+      if (removals !== undefined) await fetchOwnedClaims(sources, file.target, [...removals.objects, ...removals.expected], maxAgeMs);
+    },
   };
 }
 
+/** Joins direct and cascaded removals, and judges what each does to stored data. */
 export function mergeCascadedRemovals(
-  directRemovals: readonly RemovedObject[],
+  sources: SessionSources,
+  scope: DataScope,
+  removals: readonly RemovedObject[],
   cascade: CascadedRemovals,
   gaps: readonly (NotCheckedReason | undefined)[],
 ): Removals {
+  const judged = judgeRemovals(sources, scope, [...removals, ...cascade.objects]);
+  const direct = judged.objects.slice(0, removals.length);
+  const cascaded = judged.objects.slice(removals.length);
   const isExpected = ({ isRehashed, leftover }: RemovedObject): boolean => isRehashed === true && leftover === undefined;
+  // An exemption is shown, since the change under review may have added it.
+  const isReported = (removal: RemovedObject): boolean => deletionLosesData(removal) || removal.dataFate?.kind === "exempt";
   return {
-    objects: [...directRemovals.filter((removal) => !isExpected(removal)), ...cascade.objects.filter(deletionLosesData)],
-    expected: [...cascade.objects.filter((removal) => !deletionLosesData(removal)), ...directRemovals.filter(isExpected)],
-    cascadeKeysToRead: cascade.keysToRead,
-    gaps: [...gaps, cascade.gap].filter((gap) => gap !== undefined),
+    objects: [...direct.filter((removal) => !isExpected(removal)), ...cascaded.filter(isReported)],
+    expected: [...cascaded.filter((removal) => !isReported(removal)), ...direct.filter(isExpected)],
+    cascadeKeysToRead: [...cascade.keysToRead, ...judged.keysToRead],
+    gaps: [...gaps, cascade.gap, judged.gap].filter((gap) => gap !== undefined),
   };
 }
 

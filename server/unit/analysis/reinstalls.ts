@@ -1,25 +1,17 @@
 /** Finds out whether the change to a deployer's own object, such as a HelmRelease, makes it uninstall its release. No chart is needed. */
 
 import type { Value } from "../../../shared/fieldpath/value.ts";
+import { mayHoldData } from "../../../shared/ownership/data/judgeDeletion.ts";
 import { getUpToDateLiveObject, type Snapshot } from "../../../shared/ownership/snapshot.ts";
-import type { ClusterTarget, ObjectKey } from "../../io/cluster/ports.ts";
+import type { ObjectKey } from "../../io/cluster/ports.ts";
 import { findCascadingDeletion, findDeployer, reinstallingKinds, toControllerObject } from "../../repository/deployers/public.ts";
 import type { LiveObjectStore } from "../liveState/liveStore.ts";
 import type { SessionSources } from "../liveState/sources.ts";
 import type { OpenFile } from "../openFiles/openFile.ts";
 
-/** Only these kinds are read, since only they can hold data. */
-const kindsWithData: readonly string[] = [
-  "PersistentVolumeClaim",
-  "PersistentVolume",
-  "StatefulSet",
-  "Namespace",
-  "CustomResourceDefinition",
-];
-
 export function findReinstall(
   live: Pick<LiveObjectStore, "answer">,
-  target: ClusterTarget,
+  { target, dataKinds }: Pick<OpenFile, "target" | "dataKinds">,
   key: ObjectKey,
   manifest: Value,
 ): Snapshot["reinstall"] {
@@ -31,11 +23,13 @@ export function findReinstall(
   if (!liveController || !decision || decision.uninstall === undefined || decision.action !== "reinstall") return undefined;
   const cascade = findCascadingDeletion(liveController);
   const deletedObjects = (cascade?.managedObjectKeys ?? [])
-    .filter(({ kind }) => kindsWithData.includes(kind))
+    .filter((memberKey) => mayHoldData(memberKey, { dataKinds }))
     .flatMap((memberKey) => {
       const answer = live.answer(target, memberKey);
       const object = getUpToDateLiveObject(answer);
-      return answer.state === "absent" || (object !== undefined && cascade?.deletesObject(object) === false)
+      return answer.state === "absent" ||
+        answer.state === "noSuchKind" ||
+        (object !== undefined && cascade?.deletesObject(object) === false)
         ? []
         : { key: memberKey, live: object };
     });
@@ -47,5 +41,5 @@ export function listObjectsAtRisk({ live, documentCache }: SessionSources, file:
   if (!reinstallingKinds.some((kind) => file.text.includes(kind))) return [];
   return documentCache
     .findManifests(file, ({ kind }) => reinstallingKinds.includes(kind))
-    .flatMap(({ key, value }) => findReinstall(live, file.target, key, value)?.deletedObjects.map((object) => object.key) ?? []);
+    .flatMap(({ key, value }) => findReinstall(live, file, key, value)?.deletedObjects.map((object) => object.key) ?? []);
 }

@@ -53,6 +53,7 @@ import { createPlacementResolver } from "./placements.ts";
 import { collectPodPolicies, isSamePodPolicies, type PodPolicySources } from "./podPolicies.ts";
 import { createPruneAnalyzer, type RenderWholeUnit } from "./pruning.ts";
 import { findReinstall } from "./reinstalls.ts";
+import type { RemovedObject } from "./removalFindings.ts";
 import { collectSecondOwners, type SecondOwnerFacts } from "./secondOwners.ts";
 import { judgeStorageClass } from "./storageClasses.ts";
 
@@ -93,7 +94,7 @@ export interface SnapshotFacts extends Pick<Snapshot, "applier" | "namespaceProb
     SecondOwnerFacts;
   readonly config: DeployerConfig;
   /** See `Snapshot.replaces`. */
-  readonly replaces?: readonly Value[];
+  readonly replaces?: readonly RemovedObject[];
   /** Set if the cluster does not serve the object's kind yet, but the apply first installs its CRD, from a chart's `crds/` or an earlier unit. */
   readonly installsCrdFirst?: true;
   /** Set for a hook that is checked like a new object. */
@@ -170,7 +171,7 @@ export function collectSnapshotFacts(
     return { applier, config: {}, storedLiveAnswer, duplicate: undefined, now, formattedAges: "", podPolicies };
   }
   const storedAnswer = live.stored(file.target, key);
-  const replacedObjects = pruning.listLiveObjectsReplacedBy(file, key);
+  const replacedObjects = pruning.listObjectsReplacedBy(file, key);
   const liveState = "state" in storedAnswer ? storedAnswer.state : "live";
   // Don't report a missing namespace while it is unknown whether the workspace creates it.
   const isNamespaceProvided = (name: string): boolean => provided.has(toNamespaceId(name)) || crds.hasNamespace(name) !== false;
@@ -299,6 +300,7 @@ export function buildSnapshot(
     levels,
     ignores,
     names,
+    dataKinds: file.dataKinds,
     now,
     ...facts.plainInputs,
     ...(facts.isHook && { formerHook: getUpToDateLiveObject(ownAnswer) }),
@@ -310,7 +312,7 @@ export function buildSnapshot(
     ...(namespaceFlag !== "" && { namespaceFlag }),
     ...findInLastRelease(sources, file, facts.config, summary.key, manifestObject.value),
     ...(file.role.kind === "manifest" && file.role.undeployed && { undeployed: file.role.undeployed }),
-    reinstall: findReinstall(live, target, summary.key, manifestObject.value),
+    reinstall: findReinstall(live, file, summary.key, manifestObject.value),
     sharedWith:
       "live" in effectiveAnswer
         ? findOtherTrackingUnit(fallBackToOnlyController(live, file, facts.config), effectiveAnswer.live)
@@ -349,6 +351,7 @@ function resolveDeployerFields(
 ): Pick<Snapshot, "policy" | "possiblePolicies" | "replaces" | "namespaceProblem"> {
   const request = { ...config, manifest, live: "live" in answer ? answer.live : undefined };
   const policy = resolveApplyPolicy(applier, request);
+  const successor = { namespace: stringAt(manifest, "metadata", "namespace") };
   const createsNamespace =
     namespaceProblem === "missing" && answer.state === "absent" && policy?.createdNamespace === getClusterLookupNamespace(answer.source);
   return {
@@ -356,7 +359,9 @@ function resolveDeployerFields(
     ...(!applier.decided &&
       applier.possible && { possiblePolicies: applier.possible.map((possibleApplier) => resolveApplyPolicy(possibleApplier, request)) }),
     ...(replaces !== undefined && {
-      replaces: resolvePrunedObjects(config, replaces, { successor: { namespace: stringAt(manifest, "metadata", "namespace") } }),
+      replaces: replaces.flatMap(({ live, dataFate }) =>
+        resolvePrunedObjects(config, [live], { successor }).map((pruned) => ({ ...pruned, dataFate })),
+      ),
     }),
     ...(namespaceProblem !== undefined && !createsNamespace && { namespaceProblem }),
   };

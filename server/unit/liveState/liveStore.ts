@@ -33,7 +33,7 @@ export interface LiveObjectStore extends LiveObjectCache {
    */
   findSavedObjectKeys(target: ClusterTarget, text: string, predicate: (object: Value) => boolean): readonly ObjectKey[];
   /** Lists the saved objects of a kind that holds no Secret values. */
-  listSavedObjects(target: ClusterTarget, kind: "ResourceQuota" | "LimitRange"): readonly Value[];
+  listSavedObjects(target: ClusterTarget, kind: "ResourceQuota" | "LimitRange" | "PersistentVolumeClaim"): readonly Value[];
   /** Call after saved objects were reread from disk. */
   onSavedObjectsChanged(): void;
   dispose(): void;

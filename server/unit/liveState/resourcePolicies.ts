@@ -1,6 +1,6 @@
 /**
- * Reads the ResourceQuotas and LimitRanges of a namespace, and the server's version. They are optional: a failed read is no gap, and a
- * forbidden list is not repeated.
+ * Reads the ResourceQuotas, LimitRanges and claims of a namespace, and the server's version. The caller decides whether a failed read is a
+ * gap. A forbidden list is not repeated.
  */
 
 import { memoize } from "../../../shared/fieldpath/collections.ts";
@@ -12,7 +12,10 @@ import type { SessionEnvironment } from "./environment.ts";
 
 export interface ResourcePolicyStore {
   /** Undefined unless the list was read. */
-  get(target: ClusterTarget, namespace: string, kind: ResourcePolicyKind): readonly Value[] | undefined;
+  get(target: ClusterTarget, namespace: string, kind: ListedKind): readonly Value[] | undefined;
+  isDenied(target: ClusterTarget, namespace: string, kind: ListedKind): boolean;
+  /** An empty `namespace` stands for all. */
+  fetchClaims(target: ClusterTarget, namespace: string, maxAgeMs: number): Promise<void>;
   fetch(target: ClusterTarget, namespace: string, maxAgeMs: number): Promise<void>;
   /** The minor version of the API server, which limits the Pod Security Standard. Undefined unless it was read. */
   getServerMinor(target: ClusterTarget): number | undefined;
@@ -22,7 +25,7 @@ export interface ResourcePolicyStore {
 }
 
 export const resourcePolicyKinds = ["ResourceQuota", "LimitRange"] as const;
-type ResourcePolicyKind = (typeof resourcePolicyKinds)[number];
+type ListedKind = (typeof resourcePolicyKinds)[number] | "PersistentVolumeClaim";
 
 const timeoutMs = 10_000;
 
@@ -30,6 +33,7 @@ const getClusterId = memoize((target: ClusterTarget) => getTargetId({ ...target,
 
 export function createResourcePolicyStore({ graph, clusters, now }: SessionEnvironment): ResourcePolicyStore {
   const listsById = graph.createInputTable<readonly Value[]>(equalValues);
+  const denialsById = graph.createInputTable<true>((a, b) => a === b);
   const readsById = new Map<string, { readonly done: Promise<void>; startedAt: number }>();
   const getId = (target: ClusterTarget, namespace: string, kind: string): string => `${getClusterId(target)} ${namespace} ${kind}`;
 
@@ -51,13 +55,15 @@ export function createResourcePolicyStore({ graph, clusters, now }: SessionEnvir
     if (lastRead !== undefined && now() - lastRead.startedAt <= maxAgeMs) return lastRead.done;
     const resource = { apiVersion: "v1", kind, plural: `${kind.toLowerCase()}s`, usualNamespace: namespace };
     const done = Promise.resolve(clusters.loadAllowed())
-      .then((cluster) => cluster?.listObjects(target, resource, namespace, AbortSignal.timeout(timeoutMs)))
+      .then((cluster) => cluster?.listObjects(target, resource, namespace || undefined, AbortSignal.timeout(timeoutMs)))
       .catch(() => undefined)
       .then((list: ObjectList | undefined) => {
         if (readsById.get(id) !== read) return;
         if (list !== undefined && "objects" in list) return listsById.set(id, list.objects);
         listsById.delete(id);
-        if (list?.isDenied) read.startedAt = Number.POSITIVE_INFINITY;
+        if (!list?.isDenied) return;
+        read.startedAt = Number.POSITIVE_INFINITY;
+        denialsById.set(id, true);
       });
     const read = { done, startedAt: now() };
     readsById.set(id, read);
@@ -66,6 +72,8 @@ export function createResourcePolicyStore({ graph, clusters, now }: SessionEnvir
 
   return {
     get: (target, namespace, kind) => listsById.get(getId(target, namespace, kind)),
+    isDenied: (target, namespace, kind) => denialsById.get(getId(target, namespace, kind)) === true,
+    fetchClaims: (target, namespace, maxAgeMs) => fetchList(target, namespace, "PersistentVolumeClaim", maxAgeMs),
     fetch: async (target, namespace, maxAgeMs) =>
       void (await Promise.all(resourcePolicyKinds.map((kind) => fetchList(target, namespace, kind, maxAgeMs)))),
     getServerMinor: (target) => serverMinorsById.get(getId(target, "", "")),
@@ -75,6 +83,7 @@ export function createResourcePolicyStore({ graph, clusters, now }: SessionEnvir
       serverMinorsById.clear();
       readsById.clear();
       listsById.clear();
+      denialsById.clear();
     },
   };
 }

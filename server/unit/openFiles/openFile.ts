@@ -9,6 +9,7 @@ import type { Value } from "../../../shared/fieldpath/value.ts";
 import { copyText, findDocumentStarts } from "../../../shared/manifest/documents.ts";
 import type { ApplyDirectiveComments, ManifestDocument, ManifestObject, Range } from "../../../shared/manifest/model.ts";
 import { parseDirectiveComments } from "../../../shared/manifest/parseDocument.ts";
+import type { DataKindSettings } from "../../../shared/manifest/pathRules.ts";
 import type { ConfiguredApplier } from "../../../shared/ownership/appliers/applier.ts";
 import type { ManifestLinks } from "../../../shared/ownership/references.ts";
 import type { RenderFacts } from "../../../shared/ownership/renderFacts.ts";
@@ -105,6 +106,7 @@ export interface FileConfig {
   readonly ignores: readonly RuleSuppression[];
   /** The causes and kinds that need not be checked. */
   readonly outOfScope: readonly string[];
+  readonly dataKinds?: DataKindSettings | undefined;
   /** The configured descriptions of field manager names. */
   readonly names: ManagerNameSettings;
   /** The Flux or Argo CD objects in the workspace that apply the file. */
@@ -185,6 +187,9 @@ export class OpenFile implements FileConfig {
   }
   get outOfScope(): readonly string[] {
     return this.config.get().outOfScope;
+  }
+  get dataKinds(): DataKindSettings | undefined {
+    return this.config.get().dataKinds;
   }
   get ignores(): readonly RuleSuppression[] {
     return this.config.get().ignores;

@@ -55,6 +55,7 @@ export function createOpenFiles(graph: IncrementalGraph, disk: WorkspaceFiles, t
       levels: targets.resolveSeverities(path, rules),
       ignores: targets.listActiveIgnores(rules),
       outOfScope: rules?.outOfScope ?? [],
+      dataKinds: rules?.dataKinds,
       names: toManagerNameSettings(rules),
       deployers: path === undefined ? [] : disk.listAppliedFolders(path).flatMap(({ deployer }) => deployer ?? []),
     };

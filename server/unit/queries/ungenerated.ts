@@ -16,6 +16,7 @@ import {
   type UnitGeneration,
 } from "../../repository/deployers/public.ts";
 import { findCascadedRemovals, readUntilNoNewObjects } from "../analysis/cascade.ts";
+import { fetchOwnedClaims } from "../analysis/dataEvidence.ts";
 import { mergeCascadedRemovals } from "../analysis/pruning.ts";
 import type { RemovedObject } from "../analysis/removalFindings.ts";
 import { getTargetId } from "../openFiles/targets.ts";
@@ -117,12 +118,16 @@ export function createGeneratorDeletionQueries(context: QueryContext): Pick<Unit
       });
       const findCascadingDeletions = () => findCascadedRemovals(live, target, removals, []);
       await readUntilNoNewObjects(() => findCascadingDeletions().keysToRead, fetchLiveObjects);
+      await fetchOwnedClaims(context.sources, target, findCascadingDeletions().objects, Number.POSITIVE_INFINITY);
+      const mergeRemovals = (gaps: readonly (NotCheckedReason | undefined)[]) =>
+        mergeCascadedRemovals(context.sources, { target, dataKinds: generatorFile.dataKinds }, removals, findCascadingDeletions(), gaps);
+      await fetchLiveObjects(mergeRemovals([]).cascadeKeysToRead.filter(({ kind }) => kind === "PersistentVolume"));
       const uncertaintyGap: NotCheckedReason = {
         cause: "unknown-input",
         reason: `${policy.unit} may no longer generate ${formatList(possibleDeletionKeys.map(formatObjectKey))}`,
         nextStep: `Compare with "${generation.previewCommand}"`,
       };
-      const allRemovals = mergeCascadedRemovals(removals, findCascadingDeletions(), [
+      const allRemovals = mergeRemovals([
         listingGap,
         possibleDeletionKeys.length > 0 && policy.notPrunedReason === undefined ? uncertaintyGap : undefined,
       ]);

@@ -115,7 +115,13 @@ export function createPollScheduler(
       await sources.placements.matchContext(file);
       await namespaces.fetch(listEagerReadKeys(file), ageMs);
       await Promise.all([pruning.render(file), fetchReleaseRevisions(sources, builds, file)]);
-      await readUntilNoNewObjects(() => pruning.listPruneCandidates(file).map(({ key }) => key), fetchDueObjects);
+      await readUntilNoNewObjects(
+        () => pruning.listPruneCandidates(file).map(({ key }) => key),
+        async (keys) => {
+          await fetchDueObjects(keys);
+          await pruning.fetchOwnedClaims(file, ageMs);
+        },
+      );
       // Which further objects the plan depends on is known only now.
       const otherUnits = listOtherUnitReads(sources, file, listObjects(analysis, file));
       const readKeys = listEagerlyReadObjects(file).map(({ key }) => key);

@@ -1,43 +1,45 @@
 /** Tells which deletions and recreations destroy stored data, so that findings say so and no advice leads there. */
-import { listAt, stringAt, type Value, valueAt } from "../../../../shared/fieldpath/value.ts";
+
+import { stringAt, type Value, valueAt } from "../../../../shared/fieldpath/value.ts";
+import { isDataLoss, judgeDeletion, listClaimTemplateNames } from "../../../../shared/ownership/data/judgeDeletion.ts";
+import type { DataEvidence, DataFate } from "../../../../shared/ownership/data/model.ts";
 import { getManagerDisplayName } from "../../../../shared/ownership/managers.ts";
 import { getUpToDateLiveObject, type Snapshot } from "../../../../shared/ownership/snapshot.ts";
 import { formatList } from "../../../../shared/ownership/words.ts";
 import { listFilledSecretKeys } from "./secrets.ts";
 
-/** Describes the data that goes with a deleted object, as a suffix of its name; undefined if none does. */
-export function describeDataLostByDeletion(live: Value | undefined): string | undefined {
-  switch (stringAt(live, "kind")) {
-    case "PersistentVolumeClaim":
-      return " (its data may go too)";
-    case "PersistentVolume":
-      return stringAt(live, "spec", "persistentVolumeReclaimPolicy") === "Delete" ? " with its storage" : undefined;
-    case "StatefulSet":
-      return deletesClaims(live, "whenDeleted") ? " with its claims" : undefined;
-    case "Secret": {
-      const keys = listFilledSecretKeys(live);
-      const writers = new Set(keys.flatMap(({ owners }) => owners.map((owner) => getManagerDisplayName(owner, { aliases: {} }))));
-      return keys.length === 0 ? undefined : ` (${formatList([...writers])} wrote ${formatList(keys.map(({ key }) => key))} into it)`;
-    }
-    case "Namespace":
-      return " with all that is in it";
-    case "CustomResourceDefinition":
-      return " with all objects of its kind";
-    default:
+/** Adds to a judgement the keys that others wrote into a Secret, which no apply brings back. */
+export function withFilledSecretKeys(fate: DataFate, live: Value): DataFate {
+  const keys = fate.kind === "none" && stringAt(live, "kind") === "Secret" ? listFilledSecretKeys(live) : [];
+  if (keys.length === 0) return fate;
+  const writers = new Set(keys.flatMap(({ owners }) => owners.map((owner) => getManagerDisplayName(owner, { aliases: {} }))));
+  return { kind: "lost", suffix: ` (${formatList([...writers])} wrote ${formatList(keys.map(({ key }) => key))} into it)` };
+}
+
+/** Describes the data that goes or may go with a deleted object, as a suffix of its name; undefined if none does. */
+export function describeDataLostByDeletion(live: Value | undefined, evidence?: DataEvidence): string | undefined {
+  const fate = live === undefined ? undefined : withFilledSecretKeys(judgeDeletion(live, evidence), live);
+  return fate !== undefined && isDataLoss(fate) ? describeDataFate(fate) : undefined;
+}
+
+/** Describes what becomes of the data, as a suffix of the object's name; undefined if it has none. */
+export function describeDataFate(fate: DataFate): string | undefined {
+  switch (fate.kind) {
+    case "none":
       return undefined;
+    case "lost":
+      return fate.suffix;
+    case "atRisk":
+      return ` (${fate.reason}, so data may go too)`;
+    case "retained":
+      return ` (${fate.reason})`;
+    case "exempt":
+      return " (.field-ownership.yaml exempts its data)";
   }
 }
 
-export function deletesClaims(statefulSet: Value | undefined, occasion: "whenDeleted" | "whenScaled"): boolean {
-  return (
-    stringAt(statefulSet, "spec", "persistentVolumeClaimRetentionPolicy", occasion) === "Delete" &&
-    listClaimTemplateNames(statefulSet).length > 0
-  );
-}
-
-export function listClaimTemplateNames(statefulSet: Value | undefined): readonly string[] {
-  if (stringAt(statefulSet, "kind") !== "StatefulSet") return [];
-  return listAt(statefulSet, "spec", "volumeClaimTemplates").flatMap((template) => stringAt(template, "metadata", "name") ?? []);
+export function getDataEvidence({ dataKinds, kind }: Pick<Snapshot, "dataKinds" | "kind">): DataEvidence {
+  return { dataKinds, type: kind.type };
 }
 
 /** The claims that a StatefulSet's pods stop mounting. */
@@ -71,10 +73,11 @@ function listClaimNames(statefulSet: Value | undefined): readonly string[] {
 }
 
 /** Describes the data that is lost if a deployer deletes the object and creates it again, as a suffix of "the object". */
-export function describeDataLostByRecreation({ live, object }: Snapshot): string | undefined {
+export function describeDataLostByRecreation(snapshot: Snapshot): string | undefined {
+  const { live, object } = snapshot;
   const liveObject = getUpToDateLiveObject(live);
   const abandonedClaims = findAbandonedClaims(liveObject, object.value);
-  return describeDataLostByDeletion(liveObject) ?? (abandonedClaims && ` (${abandonedClaims.consequence})`);
+  return describeDataLostByDeletion(liveObject, getDataEvidence(snapshot)) ?? (abandonedClaims && ` (${abandonedClaims.consequence})`);
 }
 
 export function readReplicas(workload: Value | undefined): number | undefined {

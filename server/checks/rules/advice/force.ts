@@ -2,13 +2,13 @@
 
 import { equalPaths, fieldPath } from "../../../../shared/fieldpath/pathElement.ts";
 import { printPath } from "../../../../shared/fieldpath/printPath.ts";
+import { deletesClaims } from "../../../../shared/ownership/data/judgeDeletion.ts";
 import { findInjectedPlaceholders, isFilledByClusterIfOmitted } from "../../../../shared/ownership/fields/injectedFields.ts";
 import type { Advice, Finding } from "../../../../shared/ownership/finding.ts";
 import type { FieldConflict } from "../../../../shared/ownership/predict.ts";
 import { classifyManager } from "../../../../shared/ownership/roles.ts";
 import { getUpToDateLiveObject, type Snapshot } from "../../../../shared/ownership/snapshot.ts";
 import { formatShortFieldPath } from "../../../../shared/ownership/words.ts";
-import { deletesClaims } from "./dataLoss.ts";
 import { isEmptySecretValue, listFilledSecretKeys, wasWrittenByPerson } from "./secrets.ts";
 
 /** A value of an injector that is longer than this is a certificate or a key, rather than a setting. */

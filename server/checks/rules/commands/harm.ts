@@ -8,13 +8,14 @@ import { getOrCompute, memoize } from "../../../../shared/fieldpath/collections.
 import { printPath } from "../../../../shared/fieldpath/printPath.ts";
 import { asMap, stringAt, stringsAt, type Value, valueAt } from "../../../../shared/fieldpath/value.ts";
 import type { CommandEffect, LiveObjectEffect } from "../../../../shared/ownership/commandEffect.ts";
+import type { DataEvidence } from "../../../../shared/ownership/data/model.ts";
 import { predictObjectAfterApply } from "../../../../shared/ownership/fields/droppedFields.ts";
 import { predict } from "../../../../shared/ownership/predict.ts";
 import { mergeStringDataIntoData } from "../../../../shared/ownership/secrets.ts";
 import { type DecidedApplier, getUpToDateLiveObject, type Snapshot } from "../../../../shared/ownership/snapshot.ts";
 import { formatList } from "../../../../shared/ownership/words.ts";
 import { getDecisiveSnapshot } from "../../../../shared/ownership/writes/decisiveWrite.ts";
-import { describeDataLostByDeletion, readReplicas } from "../advice/dataLoss.ts";
+import { describeDataLostByDeletion, getDataEvidence, readReplicas } from "../advice/dataLoss.ts";
 import type { RuleFinding } from "../rule.ts";
 import { rules } from "../rules.ts";
 import { findCrdApplyHarm } from "./crdApplyHarm.ts";
@@ -50,13 +51,13 @@ function findHarmToLiveObject(snapshot: Snapshot, effect: LiveObjectEffect): str
   const after = simulateCommand(snapshot, effect);
   if (after === undefined) return "live" in snapshot.live ? "be refused by the API server" : unpredictableHarm;
   if (effect.kind !== "delete") return findNextRunHarm(snapshot, after);
-  const deletionHarm = effect.orphans ? undefined : describeDeletionHarm(getUpToDateLiveObject(snapshot.live));
+  const deletionHarm = effect.orphans ? undefined : describeDeletionHarm(getUpToDateLiveObject(snapshot.live), getDataEvidence(snapshot));
   const failsToCreate = listUnfilteredFindings(after).some(({ severity }) => severity === "error");
   return deletionHarm ?? (failsToCreate ? "delete an object that the apply then fails to create" : findNextRunHarm(snapshot, after));
 }
 
-function describeDeletionHarm(live: Value | undefined): string | undefined {
-  const lostData = describeDataLostByDeletion(live);
+function describeDeletionHarm(live: Value | undefined, evidence?: DataEvidence): string | undefined {
+  const lostData = describeDataLostByDeletion(live, evidence);
   return lostData && `delete the ${stringAt(live, "kind")}${lostData}`;
 }
 

@@ -1,7 +1,8 @@
 import { fieldPath } from "../../../../shared/fieldpath/pathElement.ts";
+import { deletesClaims } from "../../../../shared/ownership/data/judgeDeletion.ts";
 import { predict } from "../../../../shared/ownership/predict.ts";
 import { getUpToDateLiveObject, type Snapshot } from "../../../../shared/ownership/snapshot.ts";
-import { deletesClaims, findAbandonedClaims, readReplicas } from "../advice/dataLoss.ts";
+import { findAbandonedClaims, readReplicas } from "../advice/dataLoss.ts";
 import type { Rule, RuleFinding } from "../rule.ts";
 
 /**

@@ -5,7 +5,7 @@ import type { Snapshot } from "../../../../shared/ownership/snapshot.ts";
 import { findInvalidFields } from "../../../../shared/ownership/validation/invalidFields.ts";
 import { formatOwnerNames, formatShortFieldPath } from "../../../../shared/ownership/words.ts";
 import { listInvalidPaths } from "../../../../shared/ownership/writes/decisiveWrite.ts";
-import { describeDataLostByDeletion } from "../advice/dataLoss.ts";
+import { describeDataLostByDeletion, getDataEvidence } from "../advice/dataLoss.ts";
 import type { Rule } from "../rule.ts";
 import { explainInvalidField } from "../validity/invalidField.ts";
 
@@ -17,7 +17,7 @@ import { explainInvalidField } from "../validity/invalidField.ts";
  * If kubectl has written to the object, the Kustomization fails between the deletion and the creation. That is an error, because the object
  * is missing until the next retry.
  *
- * The message starts with "Data loss" for claims, volumes, Namespaces and CRDs. In a reinstall, other objects are information.
+ * The message starts with "Data loss" for [an object that holds data](../data-loss.md). In a reinstall, other objects are information.
  *
  * What to do: correct the value, or remove `force` so that the apply fails and the object stays.
  */
@@ -36,7 +36,7 @@ export const recreatesObject: Rule = {
       });
     if (snapshot.deletedFirst === undefined) return;
     const { live, because, refusedSnapshot } = snapshot.deletedFirst;
-    const losesData = describeDataLostByDeletion(live) !== undefined;
+    const losesData = describeDataLostByDeletion(live, getDataEvidence(snapshot)) !== undefined;
     const failsToCreate = getFinalApplyOutcome(snapshot).verdict === "refused";
     const effect = `delete ${losesData ? `this ${snapshot.object.kind}` : "the object"} and ${failsToCreate ? "fail to create it" : "create it again"}`;
     const verdict = losesData ? "losesData" : "changes";

@@ -1,4 +1,5 @@
 import { fieldPath } from "../../../../shared/fieldpath/pathElement.ts";
+import { toUnreadObject } from "../../../../shared/ownership/data/judgeDeletion.ts";
 import { getUpToDateLiveObject } from "../../../../shared/ownership/snapshot.ts";
 import { formatList, formatObjectKey } from "../../../../shared/ownership/words.ts";
 import { describeDataLostByDeletion } from "../advice/dataLoss.ts";
@@ -20,13 +21,11 @@ import type { Rule } from "../rule.ts";
 export const reinstallsRelease: Rule = {
   code: "reinstalls-release",
   severity: "warning",
-  check({ reinstall, live: answer }, _prediction, report) {
+  check({ reinstall, live: answer, dataKinds }, _prediction, report) {
     if (reinstall === undefined || getUpToDateLiveObject(answer) === undefined) return;
     const { release, newNamespace, keys, reason, advice, deletedObjects } = reinstall;
     const lostObjects = deletedObjects
-      .filter(({ key, live }) =>
-        live === undefined ? ["PersistentVolumeClaim", "Namespace"].includes(key.kind) : describeDataLostByDeletion(live) !== undefined,
-      )
+      .filter(({ key, live }) => describeDataLostByDeletion(live ?? toUnreadObject(key), { dataKinds }) !== undefined)
       .map(({ key }) => key);
     const namesWithData = lostObjects.map(formatObjectKey);
     const losesData = namesWithData.length > 0;

@@ -2,17 +2,20 @@ import { fieldPath } from "../../../../shared/fieldpath/pathElement.ts";
 import { stringAt } from "../../../../shared/fieldpath/value.ts";
 import { readObjectKey } from "../../../../shared/manifest/objectKey.ts";
 import type { PrunedObject } from "../../../../shared/ownership/applyPolicy.ts";
+import { isDataLoss, judgeDeletion } from "../../../../shared/ownership/data/judgeDeletion.ts";
+import type { DataFate } from "../../../../shared/ownership/data/model.ts";
 import type { AdvisedCommand, Finding, FindingStatement } from "../../../../shared/ownership/finding.ts";
 import { decodeLiveObject, type LiveSource } from "../../../../shared/ownership/snapshot.ts";
 import { composeKubectlCommand, formatResourceArgument, toAdvisedCommand } from "../../../../shared/ownership/text/kubectlCommands.ts";
 import { formatList, formatObjectKey, pluralize } from "../../../../shared/ownership/words.ts";
-import { describeDataLostByDeletion, findAbandonedClaims } from "../advice/dataLoss.ts";
+import { type AbandonedClaims, describeDataFate, findAbandonedClaims, withFilledSecretKeys } from "../advice/dataLoss.ts";
 import type { Rule } from "../rule.ts";
 
 /**
  * Helm, Flux or Argo CD applied an object that the files no longer have. Helm deletes it, and so do the other two with `prune`. Changing
  * the name or namespace has the same effect: the old one is deleted, and the new one starts empty. Where the old one stays, this is
- * information. The message starts with "Data loss" for claims, volumes, Namespaces and CRDs, and for a renamed StatefulSet with claims.
+ * information. The message starts with "Data loss" for [an object that holds data](../data-loss.md), such as a claim, a Namespace
+ * or an operator's database, and for a renamed object that leaves its claims behind. It says so if the data is retained.
  *
  * A Flux `Kustomization` or `HelmRelease`, or an Argo CD `Application` or `ApplicationSet`, may take along all that it deployed. The plan lists
  * those objects too, and each that holds data gets a finding of its own.
@@ -43,13 +46,21 @@ export const removesObject: Rule = {
   check({ replaces = [], live, object }, _prediction, report) {
     if (replaces.length === 0) return;
     const finding = describePrunedObjects(replaces, "source" in live ? live.source : undefined);
-    const [abandonedClaims] = replaces.flatMap((replaced) => findAbandonedClaims(replaced.live, object.value) ?? []);
+    const [abandonedClaims] = replaces.flatMap(
+      (replaced) => findAbandonedClaims(replaced.live, object.value) ?? findAbandonedVolumes(replaced) ?? [],
+    );
     if (abandonedClaims === undefined || finding.verdict === "keeps") return report(finding);
-    // Keeping the old StatefulSet would not bring its data to the new one.
+    // Keeping the old object would not bring its data to the new one.
     const detail = `${finding.detail}, and ${abandonedClaims.consequence}`;
     report({ ...finding, verdict: "losesData", detail, advice: abandonedClaims.advice, command: undefined });
   },
 };
+
+function findAbandonedVolumes(replaced: PrunedObject): AbandonedClaims | undefined {
+  const fate = getDataFate(replaced);
+  if (fate.kind !== "retained" || !fate.isInVolumes) return undefined;
+  return { consequence: "the new one will start on empty claims", advice: "Keep the old name, or first move the data to the new claims" };
+}
 
 /** Describes removed objects; if any is deleted, those that stay are omitted. `source` is the cluster that the advised command targets. */
 export function describePrunedObjects(
@@ -70,10 +81,7 @@ export function describePrunedObjects(
       advice: leftover?.advice,
     };
   }
-  const deletedNames = deletedObjects.map(
-    (object) =>
-      `${formatObjectName(object)}${describeDataLostByDeletion(object.live) ?? (object.cascades ? " with what it deployed" : "")}`,
-  );
+  const deletedNames = deletedObjects.map(describeDeletedObject);
   const { unit, cause: otherCause } = deletedObjects.find((object) => object.cause === undefined) ?? firstDeletedObject;
   const cause = otherCause ?? `${pluralize(deletedNames.length, "it is", "they are")} no longer part of ${unit}`;
   const lostObjects = deletionLosesData(firstDeletedObject) ? deletedObjects.filter(deletionLosesData) : deletedObjects;
@@ -88,9 +96,21 @@ export function describePrunedObjects(
   };
 }
 
+function describeDeletedObject(object: PrunedObject): string {
+  const fate = getDataFate(object);
+  // Without a race the deletion is certain, and the verdict's "may" refers to the data alone.
+  if (fate.kind === "atRisk" && object.race === undefined) return `the data of ${formatObjectName(object)} (${fate.reason})`;
+  return `${formatObjectName(object)}${describeDataFate(fate) ?? (object.cascades ? " with what it deployed" : "")}`;
+}
+
 function chooseVerdict(object: PrunedObject): Pick<FindingStatement, "verdict" | "dataLoss"> {
-  if (object.race === undefined) return { verdict: deletionLosesData(object) ? "losesData" : "changes" };
-  return deletionLosesData(object) ? { verdict: "mayLoseData", dataLoss: true } : { verdict: "possiblyChanges" };
+  if (!deletionLosesData(object)) return { verdict: object.race === undefined ? "changes" : "possiblyChanges" };
+  const isCertain = object.race === undefined && getDataFate(object).kind === "lost";
+  return isCertain ? { verdict: "losesData" } : { verdict: "mayLoseData", dataLoss: true };
+}
+
+function getDataFate({ dataFate, live }: PrunedObject): DataFate {
+  return withFilledSecretKeys(dataFate ?? judgeDeletion(live), live);
 }
 
 /** The hover text for a removed object, which no longer has a manifest. The finding's message stands above it, and has the advice. */
@@ -100,13 +120,14 @@ export function explainPrunedObject({ notPrunedReason, tool }: PrunedObject): st
     : `It stays in the cluster, and ${tool} no longer updates it`;
 }
 
-/** A comparator that puts objects whose deletion loses data first. */
+/** A comparator that puts objects whose deletion loses data first, and of those the certain losses. */
 export function compareByDataLoss(a: PrunedObject, b: PrunedObject): number {
-  return Number(deletionLosesData(b)) - Number(deletionLosesData(a));
+  const rank = (object: PrunedObject): number => Number(deletionLosesData(object)) + Number(getDataFate(object).kind === "lost");
+  return rank(b) - rank(a);
 }
 
 export function deletionLosesData(object: PrunedObject): boolean {
-  return describeDataLostByDeletion(object.live) !== undefined;
+  return isDataLoss(getDataFate(object));
 }
 
 function adviseOnKeepingObject({ tool, keepAnnotation, keepsManualAnnotation, preventPruneAdvice }: PrunedObject): string {

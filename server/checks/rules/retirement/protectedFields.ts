@@ -1,11 +1,11 @@
 /** The fields that no command of ours removes, or hands to a deployer whose file lacks them. */
 import { type FieldPath, fieldPath, isAtOrBelow } from "../../../../shared/fieldpath/pathElement.ts";
 import { printPath } from "../../../../shared/fieldpath/printPath.ts";
+import { deletesClaims } from "../../../../shared/ownership/data/judgeDeletion.ts";
 import { isDeletionProtection } from "../../../../shared/ownership/deployers.ts";
 import { getUpToDateLiveObject, type Snapshot } from "../../../../shared/ownership/snapshot.ts";
 import { findDefaultOfLiveField } from "../../../../shared/ownership/writes/defaults.ts";
 import { valueAtPath } from "../../../../shared/typed/atPath.ts";
-import { deletesClaims } from "../advice/dataLoss.ts";
 import { isSecretData } from "../advice/secrets.ts";
 
 /** Describes what removing a live field would do, to follow "would"; undefined if that is no lasting harm. */

@@ -1,7 +1,9 @@
 /** What one reconciliation of a HelmRelease does to its objects. Counterpart in Go: `AtomicRelease.Reconcile`. */
+
 import { stringAt, type Value, valueAt } from "../../../../shared/fieldpath/value.ts";
+import { toUnreadObject } from "../../../../shared/ownership/data/judgeDeletion.ts";
 import { formatList, formatObjectKey } from "../../../../shared/ownership/words.ts";
-import { deferredApply, reinstallsRelease } from "../../../checks/rules/public.ts";
+import { deferredApply, describeDataLostByDeletion, reinstallsRelease } from "../../../checks/rules/public.ts";
 import { type DeployerConfig, startsNothing, type UnitDecision, type UnitRun } from "../deployer.ts";
 import { type ApplyStep, isCertainFailure, isChange, type StepFinding, stopByFailure, type UnitSteps } from "../unitRun.ts";
 import { leaveUnstarted } from "../unstartedUnit.ts";
@@ -65,9 +67,11 @@ function uninstallsOnFailure(release: Value | undefined): boolean {
 }
 
 function warnOfUninstall({ name, steps }: UnitSteps): readonly StepFinding[] {
-  const existingKeys = steps.flatMap(({ exists, object }) => (exists ? object : []));
-  if (existingKeys.length === 0) return [];
-  const lostObjects = existingKeys.filter(({ kind }) => ["PersistentVolumeClaim", "Namespace", "CustomResourceDefinition"].includes(kind));
+  const existingSteps = steps.filter(({ exists }) => exists);
+  if (existingSteps.length === 0) return [];
+  const lostObjects = existingSteps
+    .filter((step) => describeDataLostByDeletion(step.getLiveObject() ?? toUnreadObject(step.object)) !== undefined)
+    .map(({ object }) => object);
   const namesWithData = lostObjects.map(formatObjectKey);
   const losesData = namesWithData.length > 0;
   return [

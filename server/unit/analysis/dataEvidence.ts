@@ -1,0 +1,121 @@
+/** Gathers what the cluster and the project config say about the data of deleted objects: the claims that they own, and their volumes. */
+
+import { listAt, stringAt, type Value } from "../../../shared/fieldpath/value.ts";
+import { dependsOnOwnedClaims, judgeDeletion } from "../../../shared/ownership/data/judgeDeletion.ts";
+import type { DataFate, DeletedClaim } from "../../../shared/ownership/data/model.ts";
+import { getUpToDateLiveObject } from "../../../shared/ownership/snapshot.ts";
+import { formatList, formatObjectKey } from "../../../shared/ownership/words.ts";
+import type { ClusterTarget, ObjectKey } from "../../io/cluster/ports.ts";
+import type { NotCheckedReason } from "../../repository/deployers/public.ts";
+import type { Rendering } from "../../repository/render/public.ts";
+import type { SessionSources } from "../liveState/sources.ts";
+import type { FileConfig } from "../openFiles/openFile.ts";
+import type { RemovedObject } from "./removalFindings.ts";
+
+export interface DataScope extends Pick<FileConfig, "target" | "dataKinds"> {
+  /** The names of the volumes that the same apply gives the reclaim policy `Delete`, whatever they have now. */
+  readonly deletingVolumes?: readonly string[] | undefined;
+}
+
+export interface JudgedRemovals {
+  readonly objects: readonly RemovedObject[];
+  /** The volumes that the caller must read from the cluster. */
+  readonly keysToRead: readonly ObjectKey[];
+  readonly gap: NotCheckedReason | undefined;
+}
+
+const claimKind = "PersistentVolumeClaim";
+
+/** Gives each removal the fate of its data. */
+export function judgeRemovals(sources: SessionSources, scope: DataScope, removals: readonly RemovedObject[]): JudgedRemovals {
+  const { target, dataKinds, deletingVolumes = [] } = scope;
+  const keysToRead: ObjectKey[] = [];
+  const unresolvedNames: string[] = [];
+
+  function findRetainedVolume(claim: Value): string | undefined {
+    const name = stringAt(claim, "spec", "volumeName");
+    if (!name || deletingVolumes.includes(name)) return undefined;
+    const key = { apiVersion: "v1", kind: "PersistentVolume", namespace: undefined, name };
+    keysToRead.push(key);
+    const volume = getUpToDateLiveObject(sources.live.answer(target, key));
+    return stringAt(volume, "spec", "persistentVolumeReclaimPolicy") === "Retain" ? name : undefined;
+  }
+
+  function judge(removal: RemovedObject): RemovedObject {
+    if (removal.notPrunedReason !== undefined) return removal;
+    const { key, live, successor } = removal;
+    const liveClaims = listDeletedClaims(sources, target, removal);
+    // A renamed object does not get the retained volume, and starts empty.
+    const claims = liveClaims?.map(
+      (claim): DeletedClaim => ({
+        name: stringAt(claim, "metadata", "name") ?? "",
+        retainedVolume: successor === undefined ? findRetainedVolume(claim) : undefined,
+      }),
+    );
+    const type = dependsOnOwnedClaims(live) ? sources.kinds.getKindInfo(target, key.apiVersion, key.kind).type : undefined;
+    const dataFate = judgeDeletion(live, { dataKinds, type, claims });
+    if (claims === undefined && restsOnMissingEvidence(dataFate)) unresolvedNames.push(formatObjectKey(key));
+    return { ...removal, dataFate };
+  }
+
+  const objects = removals.map(judge);
+  if (unresolvedNames.length === 0) return { objects, keysToRead, gap: undefined };
+  const gap: NotCheckedReason = {
+    cause: removals.some(({ key }) => sources.resourcePolicies.isDenied(target, key.namespace ?? "", claimKind))
+      ? "not-permitted"
+      : "unknown-input",
+    kinds: [claimKind],
+    reason: `claims could not be listed, and some may go with ${formatList(unresolvedNames)}`,
+    nextStep: "Get permission to list PersistentVolumeClaims, or look at their ownerReferences",
+  };
+  return { objects, keysToRead, gap };
+}
+
+export function listDeletingVolumes({ objects }: Rendering): readonly string[] {
+  return objects
+    .filter(({ value }) => stringAt(value, "spec", "persistentVolumeReclaimPolicy") === "Delete")
+    .flatMap(({ value }) => stringAt(value, "metadata", "name") ?? []);
+}
+
+function restsOnMissingEvidence(fate: DataFate): boolean {
+  return fate.kind === "none" && !fate.isCertain;
+}
+
+/** Lists the claims of the namespaces in which a deleted custom resource may own some. */
+export async function fetchOwnedClaims(
+  { resourcePolicies }: SessionSources,
+  target: ClusterTarget,
+  removals: readonly RemovedObject[],
+  maxAgeMs: number,
+): Promise<void> {
+  const namespaces = new Set(removals.filter(needsClaimList).map(({ key }) => key.namespace ?? ""));
+  await Promise.all([...namespaces].map((namespace) => resourcePolicies.fetchClaims(target, namespace, maxAgeMs)));
+}
+
+/** A simulated cluster runs no operator, so it has no owned claims. */
+function needsClaimList({ source, live, notPrunedReason }: RemovedObject): boolean {
+  return notPrunedReason === undefined && source.from === "cluster" && !source.isSimulated && dependsOnOwnedClaims(live);
+}
+
+/** Undefined if the cluster's claims could not be listed. */
+function listDeletedClaims(sources: SessionSources, target: ClusterTarget, removal: RemovedObject): readonly Value[] | undefined {
+  const { key, live } = removal;
+  if (key.kind === claimKind) return [live];
+  if (!dependsOnOwnedClaims(live)) return [];
+  const claims = needsClaimList(removal)
+    ? sources.resourcePolicies.get(target, key.namespace ?? "", claimKind)
+    : sources.live.listSavedObjects(target, claimKind);
+  return claims?.filter((claim) => namesAsOwner(claim, live));
+}
+
+function namesAsOwner(claim: Value, owner: Value): boolean {
+  const namespace = stringAt(owner, "metadata", "namespace");
+  if (namespace !== undefined && namespace !== stringAt(claim, "metadata", "namespace")) return false;
+  const uid = stringAt(owner, "metadata", "uid");
+  return listAt(claim, "metadata", "ownerReferences").some(
+    (reference) =>
+      stringAt(reference, "kind") === stringAt(owner, "kind") &&
+      stringAt(reference, "name") === stringAt(owner, "metadata", "name") &&
+      (uid === undefined || stringAt(reference, "uid") === uid),
+  );
+}
