@@ -1,7 +1,7 @@
 /** What other groups may use of this folder: running the rules, the rules that other stages report, and their shared advice. */
 
 export { adviseApplyingChartCrds } from "./advice/charts.ts";
-export { describeDataLostByDeletion } from "./advice/dataLoss.ts";
+export { describeDataLostByDeletion, findAbandonedClaims } from "./advice/dataLoss.ts";
 export { adviseOnManualEdit, describeForceDamage, findForceDamage, isInjectedValue } from "./advice/force.ts";
 export { adviseOnIgnoreRule, hasPendingEdit } from "./advice/ignoreRule.ts";
 export { isTightenedAfterInstall, isWebhookFailurePolicy } from "./advice/installOnly.ts";

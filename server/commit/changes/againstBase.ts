@@ -35,13 +35,14 @@ import { applyBackstop, type BackstopContext } from "./backstop.ts";
 import type { Sides } from "./changedInputs.ts";
 import { listInputChanges } from "./inputChanges.ts";
 import type { ObjectDifference, ObjectVersions } from "./objectVersions.ts";
-import { reportRemoteCascades } from "./removedDeployers.ts";
+import { createDataAccount, type DataAccount } from "./unaccountedData.ts";
 import { markUntouchedGaps } from "./untouchedGaps.ts";
 import { findUnusedValues } from "./unusedValues.ts";
 
 export interface BaseComparison extends Pick<OwnershipService, "planFormerUnit" | "listEditedObjects"> {
   /** Completes the prediction of a unit, before it is run. */
   refine(unit: ApplyUnit, prediction: PredictedUnit): Promise<PredictedUnit>;
+  readonly dataAccount: DataAccount;
   /** Applies the backstop, and sets `inputChanges` and `isPreexisting`. `hasStates` is `PlanOptions.states`. */
   completePlan(plan: Plan, hasStates: boolean): Promise<Plan>;
   accountForFiles: OwnershipService["accountForFiles"];
@@ -170,6 +171,7 @@ export function createBaseComparison(sides: Sides, changes: UnitChanges, findClu
 
   return {
     planFormerUnit,
+    dataAccount: createDataAccount(sides, changes, findClusterView !== undefined),
     async listEditedObjects(unit) {
       const versions = await records.findVersions(unit);
       return versions && new Set(versions.differences.keys());
@@ -188,8 +190,7 @@ export function createBaseComparison(sides: Sides, changes: UnitChanges, findClu
       const planBase = memoize(({ unit }: Plan) => planFormerUnit(unit));
       const inputChanges = await listInputChanges(sides, records, ownPlan);
       const withInputs = inputChanges.length === 0 ? ownPlan : { ...ownPlan, inputChanges };
-      const withCascades = await reportRemoteCascades(withInputs, sides, changes);
-      const checked = await holdAgainstRenderings(withCascades, hasStates, () => planBase(ownPlan));
+      const checked = await holdAgainstRenderings(withInputs, hasStates, () => planBase(ownPlan));
       return findClusterView === undefined ? checked : settleSimulatedPlan(checked, () => planBase(ownPlan));
     },
     accountForFiles: (request) => accountForFiles(sides, changes, request),

@@ -152,7 +152,7 @@ function listChartCrds({ rendering: { crds = [] } }: RenderedUnit): readonly Obj
   return values.map((value) => ({ ...toVersion(value, undefined), extra: "crd" }));
 }
 
-function toVersion(unmaskedValue: Value, file: string | undefined, isSecret = false): ObjectVersion {
+export function toVersion(unmaskedValue: Value, file: string | undefined, isSecret = false): ObjectVersion {
   const value = maskSecret(unmaskedValue, hashWithProcessKey, isSecret);
   const key = readObjectKey(value);
   const isClusterScoped = findBundledKind(key.apiVersion, key.kind)?.namespaced === false;

@@ -1,25 +1,46 @@
 /**
- * What goes with a deployer object that the change removes, where no inventory in the compared cluster tells: the object is at the top,
- * or it deploys to another cluster. The base's renderings stand in for the inventory.
+ * What goes with a deployer object that the change removes, where no inventory in the compared cluster tells: the object is at the top, it
+ * deploys to another cluster, or its build lacks a part. The base's files stand in for the inventory.
  */
 import { asMap, type Value, withEntry } from "../../../shared/fieldpath/value.ts";
+import { readDocumentsAsKubectl } from "../../../shared/manifest/kubectlValues.ts";
 import { readObjectKey } from "../../../shared/manifest/objectKey.ts";
 import type { PrunedObject } from "../../../shared/ownership/applyPolicy.ts";
+import type { DataFate } from "../../../shared/ownership/data/model.ts";
 import { formatObjectKey } from "../../../shared/ownership/words.ts";
-import { deletionLosesData, describePrunedObjects, removesObject } from "../../checks/rules/public.ts";
+import { deletionLosesData } from "../../checks/rules/public.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";
-import { type ApplyUnit, findCascadingDeletion, findDestination, hasCascadingDeletion } from "../../repository/deployers/public.ts";
-import { createObjectFinding, withFinding } from "../../unit/plan/public.ts";
-import type { ChangedFile, Plan, PlannedObject } from "../../unit/types/public.ts";
-import { getOrAddSelection, traverseUnits, type UnitTree } from "../selection/unitTree.ts";
-import { applyUnit } from "../simulation/applyBase.ts";
+import { formatKindAndName, isWithin, toWorkingTreePath } from "../../io/files/public.ts";
+import {
+  type ApplyUnit,
+  findCascadingDeletion,
+  findDestination,
+  getObjectId,
+  getRepositoryRelativeName,
+  getToolProfile,
+  hasCascadingDeletion,
+  listTrackingMetadata,
+} from "../../repository/deployers/public.ts";
+import type { ChangedFile } from "../../unit/types/public.ts";
+import { areOtherEnvironments, looksSetAside } from "../placement/environments.ts";
+import { traverseUnits, type UnitTree } from "../selection/unitTree.ts";
+import { storeController, unknownObjectKey, withTracking } from "../simulation/applyBase.ts";
+import { placeDeployer } from "../simulation/usualNamespaces.ts";
 import type { UnitChanges } from "./affectedUnits.ts";
-import type { Sides } from "./changedInputs.ts";
+import { listUnitPaths, type Sides } from "./changedInputs.ts";
+import { findDeployment } from "./deployedObjects.ts";
+import { deploySame, getClusterIdentity } from "./namesakes.ts";
+import { readWrittenObjects } from "./objectVersions.ts";
+import { isUnreadableText, judgeData } from "./removedObjects.ts";
+import { listAppliers } from "./rivalDeclarations.ts";
 
-interface CascadedObject extends PrunedObject {
+export interface CascadedObject extends PrunedObject {
   readonly key: ObjectKey;
   readonly owner: ObjectKey;
+  readonly deployedBy: ApplyUnit;
   readonly isRemote: boolean;
+  /** Whether the build of its unit lacks it. */
+  readonly isLeftOut: boolean;
 }
 
 interface RemovedUnit {
@@ -36,26 +57,35 @@ interface Cascade {
   readonly isIncomplete: boolean;
 }
 
+/** `paths` are the base's files whose project config applies. */
+type DataJudge = (object: Value, paths: readonly (string | undefined)[]) => DataFate;
+
 /** Finds what the deletion of these units' deployer objects deletes, at any depth. */
-async function followCascade(base: UnitTree, units: readonly ApplyUnit[]): Promise<Cascade> {
+export async function followCascade(base: UnitTree, units: readonly ApplyUnit[], judge: DataJudge): Promise<Cascade> {
   const generatedKeysByUnitId = new Map<string, ObjectKey>();
   let isIncomplete = false;
   const objectsByUnitId = new Map<string, readonly CascadedObject[]>();
   async function visit(removed: RemovedUnit): Promise<readonly RemovedUnit[]> {
     const { unit } = removed;
-    const { applied, children } = await applyUnit(base, getOrAddSelection(base, unit), undefined, true);
-    const { controller } = applied;
-    const cascade = controller && findCascadingDeletion(withEntry(asMap(controller.value ?? null), "status", controller.status));
-    if (controller !== undefined && unit.deployer?.generatedBy !== undefined) generatedKeysByUnitId.set(unit.id, controller.key);
-    if (controller === undefined || cascade === undefined) return [];
-    isIncomplete ||= applied.gaps.length > 0;
+    const { release, children, outcome, ...deployment } = await findDeployment(base, unit);
+    if (deployment.unit.deployer === undefined) return [];
+    const deployer = placeDeployer(deployment.unit.deployer);
+    const controller = storeController(deployer);
+    const keys = [...deployment.objects.map(({ key }) => key), unknownObjectKey];
+    const status = getToolProfile(unit).records?.createStatus(deployer, keys, release);
+    const cascade = findCascadingDeletion(withEntry(asMap(controller.value), "status", status));
+    if (deployer.generatedBy !== undefined) generatedKeysByUnitId.set(unit.id, controller.key);
+    if (cascade === undefined) return [];
+    isIncomplete ||= outcome !== "complete";
     const ownerName = formatObjectKey(controller.key);
     const origin = { owner: controller.key, unit: ownerName, cause: `it goes with ${ownerName}`, notPrunedReason: undefined };
-    const objects = applied.objects.flatMap(({ key, value }) =>
-      value !== undefined && cascade.deletesObject(value) !== false
-        ? { ...cascade.policy, ...origin, isRemote: removed.isRemote, key, live: value, cascades: hasCascadingDeletion(value) }
-        : [],
-    );
+    const objects = deployment.objects.flatMap(({ key, value, file, origin: objectOrigin }) => {
+      const live = withTracking(value, listTrackingMetadata({ ...unit, deployer }, release, key));
+      if (cascade.deletesObject(live) === false) return [];
+      const place = { deployedBy: unit, isRemote: removed.isRemote, isLeftOut: objectOrigin !== "rendered" };
+      const dataFate = judge(value, [unit.declaredAt.file, file]);
+      return { ...cascade.policy, ...origin, ...place, key, live, dataFate, cascades: children.some((child) => isDeletedWith(child, key)) };
+    });
     objectsByUnitId.set(unit.id, objects);
     return children
       .filter((child) => objects.some(({ key }) => isDeletedWith(child, key)))
@@ -79,7 +109,7 @@ async function followCascade(base: UnitTree, units: readonly ApplyUnit[]): Promi
 }
 
 /** Whether the object is the unit's deployer object, or a generator that takes that along. */
-function isDeletedWith({ deployer }: ApplyUnit, key: ObjectKey): boolean {
+export function isDeletedWith({ deployer }: ApplyUnit, key: ObjectKey): boolean {
   function hasKey(object: Value): boolean {
     const { kind, name, namespace = key.namespace } = readObjectKey(object);
     return kind === key.kind && name === key.name && namespace === key.namespace;
@@ -91,46 +121,50 @@ function isDeletedWith({ deployer }: ApplyUnit, key: ObjectKey): boolean {
 /** Says what would go with the deployer objects that a file loses, if someone deletes those. Undefined if nothing is known to. */
 export async function findPossibleCascade(base: UnitTree, removedUnits: readonly ApplyUnit[]): Promise<ChangedFile["cascade"]> {
   const units = removedUnits.filter(({ deployer }) => deployer && (!deployer.generatedBy || hasCascadingDeletion(deployer.generatedBy)));
-  const { generatedKeys, isIncomplete, ...cascade } = await followCascade(base, units);
+  const { generatedKeys, isIncomplete, ...cascade } = await followCascade(base, units, (object, paths) => judgeData(base, object, paths));
   // A unit that applies its own deployer object would name that again.
-  const objects = cascade.objects.filter(({ key }) => !units.some((unit) => isDeletedWith(unit, key)));
+  const distinctObjects = new Map(cascade.objects.map((object) => [getObjectId(object.key), object]));
+  const objects = [...distinctObjects.values()].filter(({ key }) => !units.some((unit) => isDeletedWith(unit, key)));
   if (objects.length + generatedKeys.length === 0 && !isIncomplete) return undefined;
   const listKeys = (losesData: boolean) => objects.flatMap((object) => (deletionLosesData(object) === losesData ? object.key : []));
   return { withData: listKeys(true), others: [...listKeys(false), ...generatedKeys], ...(isIncomplete && { isIncomplete }) };
 }
 
-/** Adds what the plan's deletions take along in other clusters. Those were not read, so each is a possible deletion. */
-export async function reportRemoteCascades(plan: Plan, { head, base }: Sides, changes: UnitChanges): Promise<Plan> {
-  const owners = plan.objects.filter(
-    ({ action, removal, handover, fate }) =>
-      action === "delete" && removal?.cascades && handover === undefined && ["now", "maybe"].includes(fate?.when ?? "now"),
-  );
-  if (owners.length === 0) return plan;
-  const baseUnits = [...base.selections.values()].map(({ unit }) => unit);
-  if (!baseUnits.some((unit) => isRemote(unit) && owners.some(({ object }) => isDeletedWith(unit, object)))) return plan;
-  // Environments often have deployer objects of the same name, so the search starts at those that the change removes.
-  const remainingUnits = new Set(baseUnits.filter((unit) => changes.findSuccessor(unit) === undefined || changes.droppedIds.has(unit.id)));
-  const deletions: PlannedObject[] = [];
-  for (const { object, file, range } of owners.filter(({ removal }) => removal?.owner === undefined)) {
-    const units = [...remainingUnits].filter((unit) => isDeletedWith(unit, object) && remainingUnits.delete(unit));
-    for (const cascaded of (await followCascade(base, units)).objects.filter((one) => one.isRemote)) {
-      const planned: PlannedObject = {
-        object: cascaded.key,
-        action: "delete",
-        fate: { when: "maybe", cause: "race" },
-        removal: { owner: cascaded.owner, sparedBy: undefined, successor: undefined, cascades: cascaded.cascades === true },
-        findings: [],
-        file,
-        range,
-      };
-      const statement = describePrunedObjects([{ ...cascaded, race: "It is in another cluster, which was not read" }], undefined);
-      const finding = deletionLosesData(cascaded)
-        ? createObjectFinding(planned, removesObject, statement, head.getRuleConfig(file))
-        : undefined;
-      deletions.push(withFinding(planned, finding));
-    }
+/** Lists the units whose deployer object the change takes out of its file, and that were applied by hand, so that no plan has their deletion. */
+export function listRemovedRoots({ head, base, revision }: Sides, changes: UnitChanges): readonly ApplyUnit[] {
+  const changedFiles = new Set(revision.changedFiles);
+  const toName = (file: string): string => getRepositoryRelativeName(toWorkingTreePath(revision, file), [revision.root]);
+
+  function isRemoved(unit: ApplyUnit): boolean {
+    const file = toWorkingTreePath(revision, unit.declaredAt.file);
+    if (unit.deployer === undefined || unit.declaration?.isLive || !changedFiles.has(file)) return false;
+    if (changes.findSuccessor(unit) !== undefined) return false;
+    const text = head.inputTexts.get(file) ?? "";
+    if (isUnreadableText(text) || readDocumentsAsKubectl(text).error !== undefined) return false;
+    // A generator that stays has a plan for what it no longer generates.
+    const name = formatKindAndName(unit.deployer.generatedBy ?? unit.deployer.value);
+    if (readWrittenObjects(text, file).some(({ value }) => formatKindAndName(value) === name)) return false;
+    const isCopy = (other: ApplyUnit): boolean =>
+      getClusterIdentity(other) === getClusterIdentity(unit) &&
+      !areOtherEnvironments(toName(other.declaredAt.file), toName(file)) &&
+      (deploySame(other, unit) || changes.findFormerUnit(other) === undefined);
+    return !head.catalog.findDeployedUnitsNamed(unit.name).some(isCopy);
   }
-  return deletions.length === 0 ? plan : { ...plan, objects: [...plan.objects, ...deletions] };
+
+  function wasAppliedByHand(unit: ApplyUnit): boolean {
+    const { file } = unit.declaredAt;
+    const appliers = listAppliers(base, unit);
+    const isSelf = ({ id, isBootstrap }: ApplyUnit): boolean => isBootstrap === true || id === unit.id;
+    if (appliers.some((applier) => !isSelf(applier) && getToolProfile(applier).keepsInventory)) return false;
+    if (appliers.some(isSelf)) return true;
+    // One that the deployer above it does not list is switched off.
+    const isBelow = (other: ApplyUnit): boolean =>
+      other.id !== unit.id && listUnitPaths(other, revision.folder).some((folder) => folder !== revision.folder && isWithin(file, folder));
+    const isSwitchedOff = base.files.index.findDisablingKustomization(file) !== undefined || base.catalog.listDeployedUnits().some(isBelow);
+    return !isSwitchedOff && !looksSetAside(toName(file));
+  }
+
+  return [...base.selections.values()].map(({ unit }) => unit).filter((unit) => isRemoved(unit) && wasAppliedByHand(unit));
 }
 
 function isRemote({ deployer }: ApplyUnit): boolean {

@@ -1,9 +1,13 @@
 /** The backstop for objects that only the base renders: each is deleted, possibly deleted, named as left behind, or a gap. */
 import { getOrCompute, groupBy } from "../../../shared/fieldpath/collections.ts";
+import type { Value } from "../../../shared/fieldpath/value.ts";
 import { couldBeManifest } from "../../../shared/manifest/couldBeManifest.ts";
 import { isLockedByGitCrypt } from "../../../shared/manifest/gitCrypt.ts";
 import { isLfsPointer } from "../../../shared/manifest/gitLfs.ts";
 import { nameContainsPlaceholder } from "../../../shared/manifest/placeholders.ts";
+import type { PrunedObject } from "../../../shared/ownership/applyPolicy.ts";
+import { judgeDeletion } from "../../../shared/ownership/data/judgeDeletion.ts";
+import type { DataFate } from "../../../shared/ownership/data/model.ts";
 import { describeHelmOrArgoHook } from "../../../shared/ownership/deployers.ts";
 import { formatList, formatObjectKey } from "../../../shared/ownership/words.ts";
 import { describePrunedObjects, removesObject } from "../../checks/rules/public.ts";
@@ -16,10 +20,12 @@ import {
   indexObjectKeys,
   isSyncHook,
   resolvePrunedObjects,
+  type SourceLocation,
 } from "../../repository/deployers/public.ts";
 import { createObjectFinding, withFinding } from "../../unit/plan/public.ts";
-import type { Gap, Plan, PlannedObject, UnappliedChange } from "../../unit/types/public.ts";
+import type { Gap, Plan, PlannedObject, RuleSettings, UnappliedChange } from "../../unit/types/public.ts";
 import { withNote } from "../ordering/model.ts";
+import type { UnitTree } from "../selection/unitTree.ts";
 import type { Sides } from "./changedInputs.ts";
 import { type ObjectVersion, type ObjectVersions, readWrittenObjects } from "./objectVersions.ts";
 import { type DiffRequest, withRenderedDiff } from "./renderedDiff.ts";
@@ -49,7 +55,7 @@ export async function reportRemovedObjects(plan: Plan, versions: ObjectVersions,
   /** A file that the head cannot read has a gap of its own, and may still hold its objects. */
   function isUnreadable(file = ""): boolean {
     const text = context.sides.head.inputTexts.get(file) ?? "";
-    return isLfsPointer(text) || isLockedByGitCrypt(text) || (filesWithGaps.has(file) && !couldBeManifest(text));
+    return isUnreadableText(text) || (filesWithGaps.has(file) && !couldBeManifest(text));
   }
   for (const version of removed) {
     const { key, value, extra } = version;
@@ -65,7 +71,7 @@ export async function reportRemovedObjects(plan: Plan, versions: ObjectVersions,
     // A real cluster may never have had the object, and its inventory has said so.
     else if (!context.isSimulated && !mayBeLeftOut) undeletedNames.push(formatObjectKey(key));
     else {
-      const deletion = context.isSimulated && mayBeLeftOut ? planPossibleDeletion(plan, version, context) : undefined;
+      const deletion = context.isSimulated && mayBeLeftOut ? planDeletionBesideGap(plan, version, context) : undefined;
       if (deletion === "kept") unapplied.push(change);
       else if (deletion !== undefined) objects.push(deletion);
       else if (!nameContainsPlaceholder(key.name) || plan.gaps.length === 0) gaps.push(describeUnpredictedRemoval(plan, key));
@@ -104,25 +110,55 @@ function toUnappliedRemoval({ unit }: Plan, { key, file = unit.declaredAt.file }
   return { object: key, file, change: "removed" };
 }
 
+export const unrenderedPartCondition = "It stays only if the part that was not rendered defines it too";
+
 /** The part that was not rendered, such as a remote base, could define the object too. Undefined if the deployer is not known. */
-function planPossibleDeletion({ unit }: Plan, version: ObjectVersion, context: RemovalContext): PlannedObject | "kept" | undefined {
+function planDeletionBesideGap({ unit }: Plan, version: ObjectVersion, context: RemovalContext): PlannedObject | "kept" | undefined {
   const [pruned] = resolvePrunedObjects({ controller: unit.deployer }, [version.value]);
   if (pruned === undefined) return undefined;
   if (pruned.notPrunedReason !== undefined) return "kept";
+  const dataFate = judgeData(context.sides.head, version.value, [unit.declaredAt.file, version.file]);
+  const deletion = { ...pruned, dataFate, key: version.key, race: unrenderedPartCondition };
+  const planned = planPossibleDeletion(deletion, unit.declaredAt, context.sides.head.getRuleConfig(unit.declaredAt.file));
+  return withRenderedDiff(planned, version, undefined, context);
+}
+
+/** Judges an object that no cluster has shown, by the project config of these files. A later one overrules an earlier. */
+export function judgeData({ files }: UnitTree, object: Value, paths: readonly (string | undefined)[]): DataFate {
+  const settings = paths.flatMap((file) => Object.entries((file && files.getRules(file)?.dataKinds) || {}));
+  return judgeDeletion(object, { dataKinds: Object.fromEntries(settings) });
+}
+
+export interface PossibleDeletion extends PrunedObject {
+  readonly key: ObjectKey;
+  /** The deployer object whose deletion takes it along. */
+  readonly owner?: ObjectKey;
+  readonly race: string;
+}
+
+/** Without `settings`, the deletion gets no finding. */
+export function planPossibleDeletion(
+  deletion: PossibleDeletion,
+  location: SourceLocation,
+  settings: RuleSettings | undefined,
+): PlannedObject {
   const planned: PlannedObject = {
-    object: version.key,
+    object: deletion.key,
     action: "delete",
     fate: { when: "maybe", cause: "race" },
-    removal: { owner: undefined, sparedBy: undefined, successor: undefined, cascades: pruned.cascades === true },
+    removal: { owner: deletion.owner, sparedBy: undefined, successor: undefined, cascades: deletion.cascades === true },
     findings: [],
-    ...unit.declaredAt,
+    ...location,
   };
-  const statement = describePrunedObjects(
-    [{ ...pruned, race: "It stays only if the part that was not rendered defines it too" }],
-    undefined,
+  return withFinding(
+    planned,
+    settings && createObjectFinding(planned, removesObject, describePrunedObjects([deletion], undefined), settings),
   );
-  const finding = createObjectFinding(planned, removesObject, statement, context.sides.head.getRuleConfig(planned.file));
-  return withRenderedDiff(withFinding(planned, finding), version, undefined, context);
+}
+
+/** Whether a file's text hides its objects, so that it may still hold them. */
+export function isUnreadableText(text: string): boolean {
+  return isLfsPointer(text) || isLockedByGitCrypt(text);
 }
 
 function describeUnpredictedRemoval({ unit }: Plan, key: ObjectKey): Gap {

@@ -7,7 +7,15 @@ import type { Workspace } from "../../repository/catalog/public.ts";
 import type { ApplyUnit } from "../../repository/deployers/public.ts";
 import { applyScope, createDuplicateCreationCheck, isForOtherCluster, toPlan } from "../../unit/plan/public.ts";
 import { sharePodPolicyReads } from "../../unit/session/podPolicyReads.ts";
-import type { BaseOfChange, OwnershipService, Plan, PlanningSession, PlanOptions, PredictedUnit } from "../../unit/types/public.ts";
+import type {
+  BaseOfChange,
+  OwnershipService,
+  Plan,
+  PlanningSession,
+  PlanOptions,
+  PredictedUnit,
+  UnitFilter,
+} from "../../unit/types/public.ts";
 import type { ChangeSinceBase } from "../causes/findCause.ts";
 import { createCauseLocator } from "../causes/locateCauses.ts";
 import { findAffectedUnits } from "../changes/affectedUnits.ts";
@@ -48,6 +56,7 @@ export function createOwnershipService(workspace: Workspace, serviceOptions: Ser
   let affectedIds: ReadonlySet<string> | undefined;
   /** The units that are predicted only because those of the run may depend on them. */
   let contextUnits: readonly ApplyUnit[] = [];
+  let ownShard: UnitFilter["shard"];
   let findClusterView: FindClusterView | undefined;
   let baseComparison: BaseComparison | undefined;
   const nameEnvironment = createEnvironmentLabeler(workspace);
@@ -122,6 +131,7 @@ export function createOwnershipService(workspace: Workspace, serviceOptions: Ser
         if (base.isSimulated) findClusterView = await simulateBase(sides, changes);
         baseComparison = createBaseComparison(sides, changes, findClusterView);
       }
+      ownShard = shard;
       const keptIds = base?.keepsUnaffected ? undefined : affectedIds;
       if (shard !== undefined && keptIds === undefined) await discoverChildUnits(planner);
       const keptSelections = [...selectionsByUnitId.values()].filter(({ unit }) => keptIds?.has(unit.id) ?? true);
@@ -140,11 +150,13 @@ export function createOwnershipService(workspace: Workspace, serviceOptions: Ser
       const checkSharedCreations = createDuplicateCreationCheck(planner.getRuleConfig);
       const hasOnlyEmptyInputs = flags && areAllInputsEmpty(inputs);
       const locateCauses = createCauseLocator(planner, change, !flags);
-      async function* finish(run: PredictedUnit): AsyncIterable<Plan> {
+      async function* finish(predictedRun: PredictedUnit, runs: readonly PredictedUnit[] = []): AsyncIterable<Plan> {
+        const hasStates = planOptions.states === true;
+        const run = (await baseComparison?.dataAccount.complete(predictedRun, runs, { hasStates })) ?? predictedRun;
         const environment = nameEnvironment(run.unit);
         const plan = checkSharedCreations({ ...toPlan(await locateCauses(run)), ...(environment && { environment }) });
         if (!isReported(plan.unit.id) || (onlyUnitId ?? plan.unit.id) !== plan.unit.id) return;
-        const finished = (await baseComparison?.completePlan(plan, planOptions.states === true)) ?? plan;
+        const finished = (await baseComparison?.completePlan(plan, hasStates)) ?? plan;
         yield hasOnlyEmptyInputs ? withEmptyInputGap(finished) : finished;
       }
       /** A unit that only gives context needs no details. The details that one unit is asked for are not worth keeping. */
@@ -206,7 +218,10 @@ export function createOwnershipService(workspace: Workspace, serviceOptions: Ser
         completeIds,
         async (other) => (await predictAlone(other, otherUnitView)).plan,
       );
-      for (const run of await commit.finish(commitContext, referenceContext)) if (!signal?.aborted) yield* finish(run);
+      const runs = await commit.finish(commitContext, referenceContext);
+      const removedRoots = (await baseComparison?.dataAccount.planRemovedRoots()) ?? [];
+      for (const run of [...runs, ...removedRoots.filter(({ unit }) => isInShard(unit, ownShard))])
+        if (!signal?.aborted) yield* finish(run, runs);
     },
     findOnlyRelease: async ({ source }) =>
       source.kind === "chart" ? workspace.catalog.findOnlyRelease(source.release, { open: planner.inputTexts }) : undefined,

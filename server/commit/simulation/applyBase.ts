@@ -35,7 +35,7 @@ import { describeUnrendered, listMissingObjects } from "./baseGaps.ts";
 import { type AppliedObject, type AppliedUnit, emptyClusterView, withSimulatedCluster } from "./simulatedCluster.ts";
 
 /** Stands in a removed unit's inventory for the objects that are not known. It cannot be read, so the cascade is reported as incomplete. */
-const unknownObjectKey: ObjectKey = { apiVersion: "v1", kind: "Unknown", namespace: undefined, name: "unknown" };
+export const unknownObjectKey: ObjectKey = { apiVersion: "v1", kind: "Unknown", namespace: undefined, name: "unknown" };
 const noValues: NonNullable<StoredRelease["values"]> = { supplied: new Map(), chartDefaults: new Map() };
 
 /** `inputGap` says why the files may differ from those that the deployer read. `isRemoved`: the change removes the unit. */
@@ -86,7 +86,7 @@ export async function applyUnit(
     gaps,
     hooks: new Set(rendering?.objects.flatMap(({ value }) => (isSyncHook(unit, value) ? printJson(value) : []))),
     controller: deployer && {
-      ...storeAsWritten(withMetadata(deployer.value, describeGenerated(deployer))),
+      ...storeController(deployer),
       status: isComplete || isRemoved ? getToolProfile(unit).records?.createStatus(deployer, keys, release) : undefined,
     },
     release:
@@ -140,6 +140,10 @@ function storeAsWritten(object: Value): { readonly key: ObjectKey; readonly valu
   return { key: readObjectKey(object), value: maskSecret(object, hashWithProcessKey) };
 }
 
+export function storeController(deployer: NonNullable<ApplyUnit["deployer"]>): ReturnType<typeof storeAsWritten> {
+  return storeAsWritten(withMetadata(deployer.value, describeGenerated(deployer)));
+}
+
 /** Of an encrypted object only the metadata is known, which is enough to predict its deletion. */
 function storeMetadata(unit: ApplyUnit, object: Value): AppliedObject {
   const stub = new Map(["apiVersion", "kind", "metadata"].map((field) => [field, valueAt(object, field) ?? null]));
@@ -162,7 +166,7 @@ function storeRelease({ rendering }: RenderedUnit, objects: readonly { readonly 
   };
 }
 
-function withTracking(object: Value, tracking: TrackingMetadata): Value {
+export function withTracking(object: Value, tracking: TrackingMetadata): Value {
   const sections = Object.entries(tracking).filter(([, entries]) => Object.keys(entries).length > 0);
   return withMetadata(object, Object.fromEntries(sections.map(([section, entries]) => [section, fromPlainJson(entries)])));
 }

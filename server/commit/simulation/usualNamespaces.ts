@@ -8,7 +8,7 @@ import type { RenderedUnit } from "../../repository/catalog/public.ts";
 import { findDeployer } from "../../repository/deployers/public.ts";
 
 /** Memoized, because a session tells deployer objects apart by identity. */
-const placeDeployer = memoize((deployer: GitOpsObject): GitOpsObject => {
+export const placeDeployer: (deployer: GitOpsObject) => GitOpsObject = memoize((deployer: GitOpsObject): GitOpsObject => {
   const namespace = deployer.namespace ?? findDeployer({ controller: deployer })?.getControllerKey?.(deployer).namespace;
   return namespace === deployer.namespace ? deployer : { ...deployer, namespace };
 });

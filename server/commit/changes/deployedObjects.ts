@@ -1,0 +1,83 @@
+/** Lists what one revision of a unit deploys, as far as its files tell: the rendered objects, and the written ones that the build lacks. */
+import { groupBy } from "../../../shared/fieldpath/collections.ts";
+import { mergeValues, stringAt, type Value } from "../../../shared/fieldpath/value.ts";
+import { describeHelmOrArgoHook } from "../../../shared/ownership/deployers.ts";
+import { uniqueById } from "../../repository/catalog/public.ts";
+import { type ApplyUnit, isSyncHook } from "../../repository/deployers/public.ts";
+import type { Release } from "../../repository/render/public.ts";
+import { buildUnit, getOrAddSelection, type UnitTree } from "../selection/unitTree.ts";
+import { listMissingObjects } from "../simulation/baseGaps.ts";
+import { type ObjectVersion, toVersion } from "./objectVersions.ts";
+import { listWrittenObjects, type WrittenObject } from "./writtenObjects.ts";
+
+/** Its key has the namespace that it gets in the cluster, and its `file` is a path in its own tree. */
+export interface DeployedObject extends ObjectVersion {
+  readonly origin: "rendered" | "written" | "template";
+}
+
+export interface Deployment {
+  /** With its deployer object as built. */
+  readonly unit: ApplyUnit;
+  readonly release: Release | undefined;
+  /** Hooks are left out, since no inventory has them. */
+  readonly objects: readonly DeployedObject[];
+  readonly children: readonly ApplyUnit[];
+  /** `partial`: the build lacks a part. `unbuilt`: it gave nothing. `fails`: the deployer cannot build it either, so there are no objects. */
+  readonly outcome: "complete" | "partial" | "unbuilt" | "fails";
+}
+
+export async function findDeployment(tree: UnitTree, declaredUnit: ApplyUnit): Promise<Deployment> {
+  const { rendered, children } = await buildUnit(tree, { ...getOrAddSelection(tree, declaredUnit), isWhole: true });
+  const { unit = declaredUnit, release, rendering } = rendered ?? {};
+  if (rendering?.refusal?.failure !== undefined) return { unit, release, objects: [], children: [], outcome: "fails" };
+  const isUnbuilt = rendered === undefined || rendering?.refusal !== undefined;
+  const outcome = isUnbuilt ? "unbuilt" : listMissingObjects(rendered).length > 0 ? "partial" : "complete";
+  const renderedObjects = (rendering?.objects ?? []).map(({ value, sources }) => toVersion(value, sources.get("")?.file));
+  // The working tree's files are not those of a tag or commit.
+  const lacksObjects = (isUnbuilt || (rendering?.leftOut ?? []).length > 0) && !rendered?.isPinned;
+  const leftOut = lacksObjects ? selectLeftOut(await listWrittenObjects(tree, unit, isUnbuilt), renderedObjects) : [];
+  const leftOutFiles = [...new Set(leftOut.flatMap(({ file, isTemplate }) => (isTemplate ? [] : file)))];
+  const leftOutChildren = leftOutFiles.flatMap((file) => listUnitsDeclaredIn(tree, file));
+
+  const defaultNamespace = release?.namespace ?? findDefaultNamespace(unit);
+  const isHook = (value: Value): boolean =>
+    isSyncHook(unit, value) || (unit.source.kind === "chart" && describeHelmOrArgoHook(value) !== undefined);
+  const objects = [
+    ...renderedObjects.map((object): DeployedObject => ({ ...object, origin: "rendered" })),
+    ...leftOut.map((object): DeployedObject => ({ ...object, origin: object.isTemplate ? "template" : "written" })),
+  ];
+  return {
+    unit,
+    release,
+    objects: objects.filter(({ value }) => !isHook(value)).map((object) => withDefaultNamespace(object, defaultNamespace)),
+    children: uniqueById([...children, ...leftOutChildren]),
+    outcome,
+  };
+}
+
+/** A patch can rename an object, so a file is taken as rendered if the build has as many objects of each kind from it. */
+function selectLeftOut(written: readonly WrittenObject[], rendered: readonly ObjectVersion[]): readonly WrittenObject[] {
+  const getOrigin = ({ key, file }: ObjectVersion): string => `${key.kind} ${file}`;
+  const renderedByOrigin = groupBy(rendered, getOrigin);
+  return [...groupBy(written, getOrigin)].flatMap(([origin, objects]) => {
+    const built = renderedByOrigin.get(origin) ?? [];
+    const builtNames = new Set(built.map(({ key }) => key.name));
+    return built.length >= objects.length ? [] : objects.filter(({ key }) => !builtNames.has(key.name));
+  });
+}
+
+function listUnitsDeclaredIn({ files, catalog }: UnitTree, file: string): readonly ApplyUnit[] {
+  const namesakes = files.index.findDeclaredIn(file).flatMap(({ name }) => catalog.findDeployedUnitsNamed(name));
+  return namesakes.filter(({ declaredAt }) => declaredAt.file === file);
+}
+
+function findDefaultNamespace({ source, deployer }: ApplyUnit): string | undefined {
+  const releaseNamespace = source.kind === "chart" ? source.release.namespace : undefined;
+  return releaseNamespace ?? stringAt(deployer?.value, "spec", "destination", "namespace");
+}
+
+function withDefaultNamespace(object: DeployedObject, namespace: string | undefined): DeployedObject {
+  if (namespace === undefined || object.key.namespace !== undefined) return object;
+  const { key, value } = toVersion(mergeValues(object.value, new Map([["metadata", new Map([["namespace", namespace]])]])), object.file);
+  return key.namespace === undefined ? object : { ...object, key, value };
+}

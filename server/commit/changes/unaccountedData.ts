@@ -1,0 +1,273 @@
+/**
+ * The net under all predictions of data loss. Invariant: an object with data that the base deploys is deployed by the head too, or is in a
+ * plan as deleted or kept, or its deployer never deletes it. Any other is reported as "may lose data", whatever gap has hidden it.
+ */
+import { memoize } from "../../../shared/fieldpath/collections.ts";
+import { stringAt, type Value } from "../../../shared/fieldpath/value.ts";
+import type { GapCause } from "../../../shared/manifest/gapCause.ts";
+import type { DataFate } from "../../../shared/ownership/data/model.ts";
+import { deletionLosesData, findAbandonedClaims } from "../../checks/rules/public.ts";
+import type { ObjectKey } from "../../io/cluster/ports.ts";
+import { toWorkingTreePath } from "../../io/files/public.ts";
+import {
+  type ApplyUnit,
+  findGeneration,
+  getObjectId,
+  getRepositoryRelativeName,
+  getToolProfile,
+  indexObjectKeys,
+  locateFileStart,
+  resolvePrunedObjects,
+  type SourceLocation,
+} from "../../repository/deployers/public.ts";
+import { assemblePlan, createSourceTexts, getStoredKey, isForOtherCluster, listFindings, willUnitFail } from "../../unit/plan/public.ts";
+import type { Plan, PlannedObject, PredictedUnit } from "../../unit/types/public.ts";
+import { areOtherEnvironments, createRootFinder, getDestinationId } from "../placement/environments.ts";
+import { flatMapUnits } from "../planner/concurrency.ts";
+import type { UnitChanges } from "./affectedUnits.ts";
+import type { Sides } from "./changedInputs.ts";
+import { type DeployedObject, type Deployment, findDeployment } from "./deployedObjects.ts";
+import { type CascadedObject, followCascade, isDeletedWith, listRemovedRoots } from "./removedDeployers.ts";
+import { isUnreadableText, judgeData, type PossibleDeletion, planPossibleDeletion, unrenderedPartCondition } from "./removedObjects.ts";
+import { type DiffRequest, withRenderedDiff } from "./renderedDiff.ts";
+
+export interface DataAccount {
+  /** Adds the possible deletions that the run does not predict. `runs` are those of its commit. */
+  complete(run: PredictedUnit, runs: readonly PredictedUnit[], request: DiffRequest): Promise<PredictedUnit>;
+  /** Plans what may go with the deployer objects that the change removes, and that no other deployer applied. */
+  planRemovedRoots(): Promise<readonly PredictedUnit[]>;
+}
+
+/** An object that a unit no longer deploys, and would prune. */
+interface Departure extends PossibleDeletion {
+  readonly object: DeployedObject;
+}
+
+/** The gaps that a read of the cluster causes. They have their own exit code, and the editor fills them from the base. */
+const readGapCauses: readonly GapCause[] = ["not-permitted", "unreachable", "unlisted-kinds", "no-schema", "stale"];
+
+/** `isSimulated`: the base stands in for the cluster. A real cluster's answer overrules the base, so only its gaps are filled. */
+export function createDataAccount(sides: Sides, changes: UnitChanges, isSimulated: boolean): DataAccount {
+  const { head, base, revision } = sides;
+  const findHeadRoots = createRootFinder(head);
+  const findBaseRoots = createRootFinder(base);
+  const isInUse = (unit: ApplyUnit): boolean =>
+    getToolProfile(unit).keepsInventory && ["applied", "byHand"].includes(changes.uses.get(unit));
+
+  /** The head's project config decides, so that a change can exempt what it deletes. */
+  function judge(object: Value, paths: readonly (string | undefined)[]): DataFate {
+    return judgeData(
+      head,
+      object,
+      paths.map((file) => file && toWorkingTreePath(revision, file)),
+    );
+  }
+
+  /** Indexes the objects that each affected unit gains. It builds them again, so it waits until an object is missing. */
+  const indexGains = memoize((_: UnitChanges) => {
+    const units = [...changes.affectedIds].flatMap((id) => head.selections.get(id)?.unit ?? []).filter(isInUse);
+    return flatMapUnits(units, async (unit) => {
+      const former = changes.findFormerUnit(unit);
+      const formerIds = former === undefined ? new Set<string>() : listIds(await findDeployment(base, former));
+      const gainedIds = [...listIds(await findDeployment(head, unit))].filter((id) => !formerIds.has(id));
+      return gainedIds.length === 0 ? [] : [{ unit, ids: new Set(gainedIds) }];
+    });
+  });
+
+  /** Environments often have the same objects, so only a unit of the same cluster can take one over. */
+  function isInSameCluster(former: ApplyUnit, unit: ApplyUnit): boolean {
+    const isOther = (formerPaths: readonly string[], paths: readonly string[]): boolean =>
+      areOtherEnvironments(
+        formerPaths.map((file) => getRepositoryRelativeName(file, [revision.folder])).join(),
+        paths.map((file) => getRepositoryRelativeName(file, [revision.root])).join(),
+      );
+    return (
+      getDestinationId(former) === getDestinationId(unit) &&
+      !isOther(findBaseRoots(former), findHeadRoots(unit)) &&
+      !isOther([former.declaredAt.file], [unit.declaredAt.file])
+    );
+  }
+
+  async function isTakenOver(key: ObjectKey, former: ApplyUnit): Promise<boolean> {
+    return (await indexGains(changes)).some(({ unit, ids }) => ids.has(getObjectId(key)) && isInSameCluster(former, unit));
+  }
+
+  async function mayLoseObjects({ unit, gaps }: PredictedUnit): Promise<boolean> {
+    if (!isSimulated && gaps.every(({ cause }) => readGapCauses.includes(cause))) return false;
+    const versions = await changes.records.findVersions(unit);
+    if (versions === undefined || versions.missingCauses.length > 0 || changes.findChangedSetting(unit) === "declaration") return true;
+    return [...versions.differences.values()].some(({ after }) => after.length === 0);
+  }
+
+  /** Lists the objects with data, and the deployer objects, that the unit would prune. */
+  async function listDepartures(run: PredictedUnit, before: Deployment): Promise<readonly Departure[]> {
+    const after = await findDeployment(head, run.unit);
+    if (after.outcome === "fails") return [];
+    const isStillDeployed = createStillDeployedTest(sides, before, after);
+    const formerIds = listIds(before);
+    const newObjects = after.objects.filter(({ key }) => !formerIds.has(getObjectId(key)));
+    const { source, deployer } = after.unit;
+    const config = { controller: deployer, release: after.release ?? (source.kind === "chart" ? source.release : undefined) };
+    return before.objects
+      .filter((object) => !isStillDeployed(object))
+      .flatMap((object) => {
+        const [pruned] = resolvePrunedObjects(config, [object.value]);
+        if (pruned === undefined || pruned.notPrunedReason !== undefined) return [];
+        const isDeployerObject = before.children.some((child) => isDeletedWith(child, object.key));
+        const ownFate = judge(object.value, [before.unit.declaredAt.file, object.file]);
+        const dataFate = leavesClaimsBehind(object, ownFate, newObjects) ? emptyClaimsFate : ownFate;
+        if (!isDeployerObject && !deletionLosesData({ ...pruned, dataFate })) return [];
+        const race = after.outcome === "complete" ? "Its deletion could not be confirmed" : unrenderedPartCondition;
+        return { ...pruned, dataFate, key: object.key, race, object };
+      });
+  }
+
+  /** A generator's own plan has no former unit, and deletes the units that its file no longer generates. */
+  function listUngeneratedUnits({ declaredAt }: ApplyUnit): readonly ApplyUnit[] {
+    return [...changes.droppedIds]
+      .flatMap((id) => base.selections.get(id)?.unit ?? [])
+      .filter((unit) => unit.deployer?.generatedBy !== undefined && toWorkingTreePath(revision, unit.declaredAt.file) === declaredAt.file);
+  }
+
+  async function followDeletion(key: ObjectKey, children: readonly ApplyUnit[]): Promise<readonly CascadedObject[]> {
+    const units = children.filter((child) => isDeletedWith(child, key));
+    return units.length === 0 ? [] : (await followCascade(base, units, judge)).objects;
+  }
+
+  /** Lists the data that goes with a unit's deployer object, and that no other unit takes over. */
+  async function listLossesOf(unit: ApplyUnit): Promise<readonly CascadedObject[]> {
+    const losses: CascadedObject[] = [];
+    for (const cascaded of (await followCascade(base, [unit], judge)).objects)
+      if (deletionLosesData(cascaded) && !(await isTakenOver(cascaded.key, cascaded.deployedBy))) losses.push(cascaded);
+    return losses;
+  }
+
+  function planDeletion(deletion: PossibleDeletion, { file, range }: SourceLocation): PlannedObject {
+    return planPossibleDeletion(deletion, { file, range }, deletionLosesData(deletion) ? head.getRuleConfig(file) : undefined);
+  }
+
+  async function complete(run: PredictedUnit, runs: readonly PredictedUnit[], request: DiffRequest): Promise<PredictedUnit> {
+    const { unit } = run;
+    const selection = head.selections.get(unit.id);
+    const isBroken = willUnitFail(run) || run.leftOut.some(({ broken }) => broken);
+    if (isBroken || isForOtherCluster(run) || (selection !== undefined && !(selection.isWhole && isInUse(unit)))) return run;
+    const former = selection && changes.affectedIds.has(unit.id) ? changes.findFormerUnit(unit) : undefined;
+    const owners = run.objects.filter(isCascadingDeletion);
+    const mayLose = former !== undefined && getToolProfile(former).keepsInventory && (await mayLoseObjects(run));
+    const hasDoubtfulGenerator = selection === undefined && run.gaps.some(({ cause }) => cause === "unknown-input");
+    if (!mayLose && !hasDoubtfulGenerator && owners.length === 0) return run;
+
+    const before = former && (await findDeployment(base, former));
+    const children = before?.children ?? listUngeneratedUnits(unit);
+    const isPlanned = createPlannedTest(run, runs);
+    const deletionsById = new Map<string, PlannedObject>();
+    function add(planned: PlannedObject): void {
+      const id = getObjectId(planned.object);
+      if (!deletionsById.has(id) && !isPlanned(planned.object)) deletionsById.set(id, planned);
+    }
+
+    for (const departure of mayLose && before ? await listDepartures(run, before) : []) {
+      const { key, object, race } = departure;
+      if (isPlanned(key) || (before !== undefined && (await isTakenOver(key, before.unit)))) continue;
+      // A deleted deployer object does not wait for another unit to take its objects over.
+      const losses = (await followDeletion(key, children)).filter((cascaded) => deletionLosesData(cascaded) && !isPlanned(cascaded.key));
+      if (losses.length === 0 && !deletionLosesData(departure)) continue;
+      const planned = planPossibleDeletion(departure, unit.declaredAt, head.getRuleConfig(unit.declaredAt.file));
+      add(object.origin === "rendered" ? withRenderedDiff(planned, object, undefined, request) : planned);
+      for (const loss of losses) add(planDeletion({ ...loss, race }, unit.declaredAt));
+    }
+    for (const owner of owners)
+      for (const cascaded of await followDeletion(owner.object, children)) {
+        if (cascaded.isRemote) add(planDeletion({ ...cascaded, race: "It is in another cluster, which was not read" }, owner));
+        else if (
+          isSimulated &&
+          deletionLosesData(cascaded) &&
+          (cascaded.isLeftOut || !(await isTakenOver(cascaded.key, cascaded.deployedBy)))
+        )
+          add(planDeletion({ ...cascaded, race: "It is known only from the files of the base" }, owner));
+      }
+    for (const child of hasDoubtfulGenerator ? children.filter(isDeletedIfUngenerated) : []) {
+      if (run.objects.some(({ object, removal }) => removal !== undefined && isDeletedWith(child, object))) continue;
+      for (const loss of await listLossesOf(child))
+        add(planDeletion({ ...loss, race: `It stays only if ${child.name} is still generated` }, unit.declaredAt));
+    }
+    return deletionsById.size === 0 ? run : { ...run, objects: [...run.objects, ...deletionsById.values()] };
+  }
+
+  async function planRemovedRoot(root: ApplyUnit): Promise<readonly PredictedUnit[]> {
+    const location = locateFileStart(toWorkingTreePath(revision, root.declaredAt.file));
+    const race = `It stays only if nobody deletes the ${stringAt(root.deployer?.generatedBy ?? root.deployer?.value, "kind")} from the cluster`;
+    const objects = (await listLossesOf(root)).map((loss) => planDeletion({ ...loss, race }, location));
+    if (objects.length === 0) return [];
+    const source = { kind: "files", files: [location.file] } as const;
+    const unit: ApplyUnit = { id: `removed:${root.id}`, name: root.name, tool: root.tool, source, declaredAt: location };
+    const texts = createSourceTexts(new Map([[location.file, head.inputTexts.get(location.file) ?? ""]]), objects);
+    return [{ ...assemblePlan(unit, []), objects, texts }];
+  }
+
+  return { complete, planRemovedRoots: () => flatMapUnits(listRemovedRoots(sides, changes), planRemovedRoot) };
+}
+
+const emptyClaimsFate: DataFate = { kind: "atRisk", reason: "the one that replaces it starts on empty claims" };
+
+/** Whether an object whose claims outlive it gets another name or namespace, and with that other claims. */
+function leavesClaimsBehind({ key, value }: DeployedObject, fate: DataFate, newObjects: readonly DeployedObject[]): boolean {
+  const keepsClaims = fate.kind === "retained" ? fate.isInVolumes : fate.kind === "none" && findAbandonedClaims(value, null) !== undefined;
+  const isSuccessor = ({ kind, name, namespace }: ObjectKey): boolean =>
+    kind === key.kind && (name === key.name || namespace === key.namespace);
+  return keepsClaims && newObjects.some((other) => isSuccessor(other.key));
+}
+
+function isDeletedIfUngenerated({ deployer }: ApplyUnit): boolean {
+  const generator = deployer?.generatedBy ?? null;
+  const policy = findGeneration(generator)?.getPrunePolicy(generator);
+  return policy !== undefined && policy.notPrunedReason === undefined;
+}
+
+function listIds({ objects }: Deployment): ReadonlySet<string> {
+  return new Set(objects.map(({ key }) => getObjectId(key)));
+}
+
+/** Whether the run deletes a deployer object that left its files. What that takes along has it as its owner. */
+function isCascadingDeletion({ action, removal, handover, fate }: PlannedObject): boolean {
+  const isDeleted = action === "delete" && handover === undefined && ["now", "maybe"].includes(fate?.when ?? "now");
+  return isDeleted && removal?.cascades === true && removal.owner === undefined;
+}
+
+function createStillDeployedTest({ head, revision }: Sides, before: Deployment, after: Deployment): (object: DeployedObject) => boolean {
+  const ids = listIds(after);
+  const getTemplateId = (kind: string, file = ""): string => `${kind} ${toWorkingTreePath(revision, file)}`;
+  const indexTemplates = (objects: readonly DeployedObject[]) => new Set(objects.map(({ key, file }) => getTemplateId(key.kind, file)));
+  const templateIds = indexTemplates(after.objects);
+  const unrenderedTemplateIds = indexTemplates(after.objects.filter(({ origin }) => origin === "template"));
+  const identifyRelease = ({ unit: { source } }: Deployment): string =>
+    source.kind === "chart" ? `${source.release.namespace} ${source.release.name}` : "";
+  const isSameRelease = identifyRelease(before) === identifyRelease(after);
+  const isUnreadable = (file: string): boolean => isUnreadableText(head.inputTexts.get(file) ?? "");
+  return ({ key, file, origin }) => {
+    // A template that a side has not rendered shows no name, so it stands for the objects of its kind.
+    const templateId = getTemplateId(key.kind, file);
+    if (origin === "template") return isSameRelease && (ids.has(getObjectId(key)) || templateIds.has(templateId));
+    if (ids.has(getObjectId(key)) || (isSameRelease && unrenderedTemplateIds.has(templateId))) return true;
+    const headFile = file && toWorkingTreePath(revision, file);
+    if (headFile === undefined) return after.outcome !== "complete";
+    // The new version of a chart or base from elsewhere is likely to have what the old one had.
+    const isFromElsewhere = headFile === file || /\.tgz(?:$|[\\/])/.test(headFile);
+    return isUnreadable(headFile) || (isFromElsewhere && after.outcome !== "complete");
+  };
+}
+
+/** Returns a test whether the plans of a commit say what becomes of an object of this run. */
+function createPlannedTest(run: Plan, runs: readonly Plan[]): (key: ObjectKey) => boolean {
+  // What a generator deletes is in a plan of its own.
+  const ownRuns = [run, ...runs.filter(({ unit }) => unit.id.endsWith(`@${run.unit.id}`) && unit.deployer === undefined)];
+  const isTold = ({ removal, live }: PlannedObject): boolean => removal !== undefined || live?.state === "live";
+  const arrivals = runs.flatMap(({ objects }) => objects.filter(({ handover }) => handover?.role === "arrives"));
+  const keys = indexObjectKeys([...ownRuns.flatMap(({ objects }) => objects.filter(isTold)), ...arrivals].map(getStoredKey));
+  const lostNames = new Set(listFindings(ownRuns).flatMap(({ lostObjects = [] }) => lostObjects.map(formatName)));
+  return (key) => keys.has(key) || lostNames.has(formatName(key));
+}
+
+function formatName({ kind, namespace, name }: Pick<ObjectKey, "kind" | "name"> & { readonly namespace?: string | undefined }): string {
+  return `${kind} ${namespace} ${name}`;
+}

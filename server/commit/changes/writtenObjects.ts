@@ -1,0 +1,176 @@
+/**
+ * Reads which objects a unit's own files hold, without a build. It stands in where a build lacks a part or gives nothing. Only identities are
+ * followed: namespaces, prefixes, suffixes, written variables and patches that delete. Other patches and replacements are not applied.
+ */
+import path from "node:path";
+import { asMap, listAt, mergeValues, stringAt, stringsAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
+import { readDocumentsAsKubectl } from "../../../shared/manifest/kubectlValues.ts";
+import { maxDocumentLength } from "../../../shared/manifest/parseDocument.ts";
+import { isWithin, kustomizationNames, listFolderAndAncestors, readTextWithin } from "../../io/files/public.ts";
+import type { ApplyUnit } from "../../repository/deployers/public.ts";
+import type { UnitTree } from "../selection/unitTree.ts";
+import { hasWrittenObjects } from "./buildRecords.ts";
+import { type ObjectVersion, readWrittenObjects, toVersion } from "./objectVersions.ts";
+
+export interface WrittenObject extends ObjectVersion {
+  /** The path in the object's own tree. */
+  readonly file: string;
+  /** The name before any prefix or suffix, by which patches find it too. */
+  readonly writtenName: string;
+  /** Set if it comes from a chart's template, so that its name may be an expression. */
+  readonly isTemplate?: true;
+}
+
+/** Kustomizations can include each other's folders many times over. */
+const maxReads = 5_000;
+const maxObjects = 20_000;
+
+/** With `isUnbuilt`, the files that the deployer finds by itself are read too. Otherwise the build has those, or has left them out on purpose. */
+export async function listWrittenObjects(tree: UnitTree, unit: ApplyUnit, isUnbuilt: boolean): Promise<readonly WrittenObject[]> {
+  const [root] = tree.files.getWorkspaceScope().repositoryRoots;
+  let remainingReads = maxReads;
+  let remainingObjects = maxObjects;
+
+  async function readText(file: string): Promise<string | undefined> {
+    if (root === undefined || !isWithin(file, root) || remainingReads-- <= 0) return undefined;
+    return tree.inputTexts.get(file) ?? readTextWithin(file, root).catch(() => undefined);
+  }
+
+  function readObjects(text: string, file: string): readonly WrittenObject[] {
+    const objects = remainingObjects > 0 ? readWrittenObjects(text, file) : [];
+    remainingObjects -= objects.length;
+    return objects.map((object) => ({ ...object, file, writtenName: object.key.name }));
+  }
+
+  async function readKustomization(folder: string): Promise<Value | undefined> {
+    for (const name of kustomizationNames) {
+      const text = await readText(path.join(folder, name));
+      if (text !== undefined) return parseDocuments(text)[0] ?? null;
+    }
+    return undefined;
+  }
+
+  /** `inherited` are the objects that a component is given. `ancestors` ends a cycle. */
+  async function readLayer(
+    folder: string,
+    layer: Value,
+    inherited: readonly WrittenObject[],
+    ancestors: readonly string[],
+  ): Promise<readonly WrittenObject[]> {
+    const resolve = (field: string): readonly string[] =>
+      stringsAt(layer, field).flatMap((entry) => (entry.includes(":") ? [] : path.join(folder, entry)));
+    async function readFolder(target: string, given: readonly WrittenObject[]): Promise<readonly WrittenObject[]> {
+      const kustomization = ancestors.includes(target) ? undefined : await readKustomization(target);
+      return kustomization === undefined ? given : readLayer(target, kustomization, given, [...ancestors, target]);
+    }
+    let objects = inherited;
+    for (const target of [...resolve("resources"), ...resolve("bases")]) {
+      const text = await readText(target);
+      objects = objects.concat(text === undefined ? await readFolder(target, []) : readObjects(text, target));
+    }
+    for (const target of resolve("components")) objects = await readFolder(target, objects);
+    const deletions = await listDeletions(folder, layer);
+    return objects.filter((object) => !deletions.some((target) => isTarget(object, target))).map((object) => rename(object, layer));
+  }
+
+  /** Lists the targets of a layer's `$patch: delete`. */
+  async function listDeletions(folder: string, layer: Value): Promise<readonly Value[]> {
+    const targets: Value[] = [];
+    for (const entry of [...listAt(layer, "patches"), ...listAt(layer, "patchesStrategicMerge")]) {
+      const source = typeof entry === "string" ? entry : (stringAt(entry, "patch") ?? stringAt(entry, "path") ?? "");
+      const text = source.includes("$patch") ? source : await readText(path.join(folder, source));
+      for (const patch of text?.includes("$patch") ? parseDocuments(text) : [])
+        if (stringAt(patch, "$patch") === "delete")
+          targets.push(valueAt(entry, "target") ?? new Map(asMap(valueAt(patch, "metadata"))).set("kind", valueAt(patch, "kind") ?? null));
+    }
+    return targets;
+  }
+
+  /** Reads a folder without a kustomization. Flux builds those of its subfolders. */
+  async function scanFolder(folder: string, readMode: string): Promise<readonly WrittenObject[]> {
+    const isRecursive = readMode === "tree" || readMode === "nested";
+    const files = [...tree.inputTexts.keys()].filter((file) => (isRecursive ? isWithin(file, folder) : path.dirname(file) === folder));
+    const builtFolders = new Set(
+      readMode === "nested" ? files.flatMap((file) => (kustomizationNames.includes(path.basename(file)) ? path.dirname(file) : [])) : [],
+    );
+    const entries = new Set(
+      files.flatMap((file) => {
+        const builtFolder = listFolderAndAncestors(path.dirname(file)).findLast((ancestor) => builtFolders.has(ancestor));
+        return builtFolder ?? (isUnbuilt && hasWrittenObjects(tree, file) ? file : []);
+      }),
+    );
+    return readLayer(folder, new Map([["resources", [...entries].map((entry) => path.relative(folder, entry))]]), [], [folder]);
+  }
+
+  function readTemplates(chart: string): readonly WrittenObject[] {
+    const folder = path.join(chart, "templates");
+    return [...tree.inputTexts].flatMap(([file, text]) =>
+      isWithin(file, folder) ? readObjects(withoutActions(text), file).map((object) => ({ ...object, isTemplate: true as const })) : [],
+    );
+  }
+
+  const { source, declaration, deployer } = unit;
+  const ownSources = source.kind === "chart" ? [{ folder: source.release.chart, readMode: "chart" }] : [];
+  const spec = valueAt(deployer?.value, "spec");
+  const objects: (readonly WrittenObject[])[] = [];
+  for (const { folder, readMode } of declaration?.sources ?? ownSources) {
+    if (folder === undefined) continue;
+    if (readMode === "chart") {
+      if (isUnbuilt) objects.push(readTemplates(folder));
+      continue;
+    }
+    const kustomization = await readKustomization(folder);
+    const own = await (kustomization === undefined ? scanFolder(folder, readMode) : readLayer(folder, kustomization, [], [folder]));
+    const edited = await readLayer(folder, readDeployerLayer(spec), own, [folder]);
+    objects.push(edited.map((object) => substituteVariables(object, valueAt(spec, "postBuild", "substitute"))));
+  }
+  return objects.flat();
+}
+
+function parseDocuments(text: string): readonly Value[] {
+  return text.length > maxDocumentLength ? [] : readDocumentsAsKubectl(text).documents;
+}
+
+/** Flux and Argo CD name their edits of a build as a kustomization does, apart from Flux's namespace. */
+function readDeployerLayer(spec: Value | undefined): Value {
+  const layer = new Map(asMap(valueAt(spec, "source", "kustomize") ?? spec));
+  return layer.set("namespace", stringAt(layer, "targetNamespace") ?? stringAt(layer, "namespace") ?? null);
+}
+
+/** A target that selects by labels or by a pattern is taken to select nothing, so its objects still count as deployed. */
+function isTarget({ key, writtenName }: WrittenObject, target: Value): boolean {
+  if (["labelSelector", "annotationSelector"].some((field) => valueAt(target, field) !== undefined)) return false;
+  const name = stringAt(target, "name") ?? key.name;
+  return (stringAt(target, "kind") ?? key.kind) === key.kind && (name === key.name || name === writtenName);
+}
+
+function rename(object: WrittenObject, layer: Value): WrittenObject {
+  const { kind, name } = object.key;
+  const namespace = stringAt(layer, "namespace") || undefined;
+  if (kind === "CustomResourceDefinition") return object;
+  if (kind === "Namespace") return withIdentity(object, namespace ?? name, undefined);
+  return withIdentity(object, `${stringAt(layer, "namePrefix") ?? ""}${name}${stringAt(layer, "nameSuffix") ?? ""}`, namespace);
+}
+
+function substituteVariables(object: WrittenObject, variables: Value | undefined): WrittenObject {
+  const substitute = (text: string): string =>
+    text.replace(/\$\{(\w{1,100})(?::[-=][^${}]{0,100})?\}/g, (written, name: string) => stringAt(variables, name) ?? written);
+  const { name, namespace } = object.key;
+  return withIdentity(object, substitute(name), namespace && substitute(namespace));
+}
+
+/** An undefined `namespace` leaves the object's own. */
+function withIdentity(object: WrittenObject, name: string, namespace: string | undefined): WrittenObject {
+  if (name === object.key.name && (namespace === undefined || namespace === object.key.namespace)) return object;
+  const metadata = new Map<string, Value>([["name", name]]);
+  if (namespace !== undefined) metadata.set("namespace", namespace);
+  const { key, value } = toVersion(mergeValues(object.value, new Map([["metadata", metadata]])), object.file);
+  return { ...object, key, value };
+}
+
+/** Makes YAML of a template. A line that starts with an action is dropped, and any other action becomes a word made of its own. */
+function withoutActions(template: string): string {
+  const toWord = (action: string): string => `(${action.match(/[A-Za-z]\w*/g)?.join(".") ?? ""})`;
+  const lines = template.split("\n").filter((line) => !line.trimStart().startsWith("{{"));
+  return lines.map((line) => line.replace(/\{\{[^{}]{0,300}\}\}/g, toWord)).join("\n");
+}
