@@ -18,13 +18,13 @@ const databaseEnginePattern = new RegExp(
   [
     "postgres|sql|maria|mongo|oracle|cockroach|yugabyte|tidb|vitess|xtradb|innodb|cassandra|scylla|couch|clickhouse|influx|neo4j|arango",
     "elasticsearch|opensearch|solr|etcd|dynamodb|docdb|documentdb|cosmos|neptune|redshift|spanner|bigtable|bigquery|alloydb|firestore",
-    "memorydb|filestore|database|\\brds\\b|^(?:db|pg)(?:cluster|instance)",
+    "memorydb|redisenterprise|percona|filestore|database|\\brds\\b|^(?:db|pg)(?:cluster|instance)",
   ].join("|"),
 );
 const cacheEnginePattern = /redis|valkey|elasticache/;
 const brokerPattern = /kafka|redpanda|pulsar|rabbitmq|nats|jetstream|sqs|kinesis|servicebus|eventhub|pubsub/;
 const serverKindPattern =
-  /(?:Cluster|Instance|Server|Installation|Datacenter|Domain|ReplicationGroup|Account|Table|Dataset|Keyspace|Collection|Index)$/;
+  /(?:Cluster|Deployment|Instance|Server|Installation|Datacenter|Domain|ReplicationGroup|Account|Table|Dataset|Keyspace|Collection|Index)$/;
 /** A kind that is named after the engine alone. */
 const engineKindPattern = /(?:^postgres(?:ql)?|sql|db|^elasticsearch|^opensearch|^clickhouse|^cassandra)$/i;
 
@@ -39,7 +39,7 @@ export function nameDataStore(object: Value): string | undefined {
   const kind = (stringAt(object, "kind") ?? "").replace(/Claim$/, "");
   const fullName = `${kind}.${group}`.toLowerCase();
   if (kind.endsWith("Bucket")) return "a bucket";
-  if (/(?:Volume|Disk|File[Ss]ystem|FileShare)$/.test(kind)) return "a volume";
+  if (/(?:Volume|SubVolumeGroup|Disk|File[Ss]ystem|FileShare)$/.test(kind)) return "a volume";
   if (/Snapshot(?:Content)?$/.test(kind)) return "a snapshot";
   if (kind.endsWith("Database") || engineKindPattern.test(kind)) return "a database";
   if (serverKindPattern.test(kind) && databaseEnginePattern.test(fullName)) return "a database";
@@ -55,6 +55,6 @@ function nameCloudStore(kind: string, fullName: string): string | undefined {
   if (isServer && brokerPattern.test(fullName)) return "stored messages";
   if (/(?:Account|Container|Share)$/.test(kind) && fullName.includes("storage")) return "a bucket";
   if (/(?:Repository|Registry)$/.test(kind)) return "a repository";
-  if (kind.endsWith("Vault") || (kind.endsWith("Key") && fullName.includes("kms"))) return "keys or backups";
+  if (/(?:Vault|Backup)$/.test(kind) || (kind.endsWith("Key") && fullName.includes("kms"))) return "keys or backups";
   return kind === "ResourceGroup" ? "a group of cloud resources" : undefined;
 }
