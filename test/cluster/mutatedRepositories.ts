@@ -9,6 +9,8 @@ export interface Layout {
   readonly chartBy: "helm" | "argo";
   /** Whether the overlays need the real kustomize, and cannot be built in process. */
   readonly hasGenerator: boolean;
+  /** Inputs that no manifest names, most of which are not YAML. Only Flux takes variables. */
+  readonly indirectInputs: "built variables" | "transformer" | "tenants";
 }
 
 export interface Mutation {
@@ -16,6 +18,8 @@ export interface Mutation {
   /** Choose the file or folder, and the scalar or the destination. */
   readonly target: number;
   readonly detail: number;
+  /** Whether it is one of the indirect inputs, which would otherwise be chosen too rarely. */
+  readonly isIndirect: boolean;
   /** Whether what refers to the file or folder is changed too, as a careful author would. */
   readonly updatesReferences: boolean;
 }
@@ -29,12 +33,14 @@ export const changes: fc.Arbitrary<{ readonly layout: Layout; readonly mutations
       overlaysBy: fc.constantFrom("kubectl", "flux", "flux without pruning"),
       chartBy: fc.constantFrom("helm", "argo"),
       hasGenerator: fc.boolean(),
+      indirectInputs: fc.constantFrom("built variables", "transformer", "tenants"),
     }),
     mutations: fc.array(
       fc.record({
         kind: fc.oneof(fc.constant("edit" as const), fc.constantFrom(...mutationKinds), fc.constantFrom(...mutationKinds)),
         target: choice,
         detail: choice,
+        isIndirect: fc.boolean(),
         updatesReferences: fc.constantFrom(true, true, false),
       }),
       { minLength: 1, maxLength: 2 },
@@ -104,7 +110,61 @@ const application = `spec:
         - /releases/live.yaml
 `;
 
-export function generateRepository({ overlaysBy, chartBy, hasGenerator }: Layout): Tree {
+const tenantSet = `spec:
+  generators:
+    - git: {repoURL: "https://git.example.com/team/deploy.git", revision: HEAD, directories: [{path: "tenants/*"}]}
+  template:
+    metadata: {name: "{{path.basename}}"}
+    spec:
+      project: default
+      destination: {name: in-cluster, namespace: "{{path.basename}}"}
+      syncPolicy: {automated: {prune: true}}
+      source:
+        repoURL: https://git.example.com/team/deploy.git
+        path: charts/tenant
+        helm: {ignoreMissingValueFiles: true, valueFiles: ["/hidden/.{{path.basename}}.yaml"]}
+`;
+
+const indirectInputPattern = /^(?:tenants|hidden|charts\/tenant|generated)\/|\.json$/;
+
+export function generateRepository(layout: Layout): Tree {
+  const tree = generateDirectInputs(layout);
+  return { ...tree, ...generateIndirectInputs(layout, tree) };
+}
+
+function generateIndirectInputs({ indirectInputs, overlaysBy }: Layout, tree: Tree): Tree {
+  if (indirectInputs === "transformer")
+    return {
+      "overlays/west/kustomization.yaml": `${tree["overlays/west/kustomization.yaml"]}transformers:\n  - naming.yaml\n`,
+      "overlays/west/naming.yaml": printObject("builtin", "PatchTransformer", "naming", "path: name.json\ntarget: {name: orders}\n"),
+      "overlays/west/name.json": '[{"op": "replace", "path": "/metadata/name", "value": "sales"\n}]\n',
+    };
+  if (indirectInputs === "built variables" && overlaysBy !== "kubectl")
+    return {
+      "cluster/variables.yaml": printFluxKustomization("variables", "generated", true),
+      "cluster/east.yaml": `${tree["cluster/east.yaml"]}  postBuild: {substituteFrom: [{kind: ConfigMap, name: variables}]}\n`,
+      "generated/kustomization.yaml":
+        "generatorOptions: {disableNameSuffixHash: true}\nconfigMapGenerator:\n  - name: variables\n    namespace: flux-system\n    envs:\n      - east.env\n",
+      "generated/east.env": "MODE=eastern\nUNUSED=spare\n",
+      "overlays/east/local.yaml": printConfigMap("local", `\${MODE:=unset}`),
+    };
+  const inOwnNamespace = inNamespace("{{ .Release.Namespace }}");
+  return {
+    "argo/tenants.yaml": printObject("argoproj.io/v1alpha1", "ApplicationSet", "tenants", tenantSet, inNamespace("argocd")),
+    "charts/tenant/Chart.yaml": "apiVersion: v2\nname: tenant\nversion: 1.0.0\n",
+    "charts/tenant/plan.txt": "plan=small\n",
+    "charts/tenant/templates/plan.yaml": printConfigMap(
+      "plan",
+      '{{ .Values.plan | default (.Files.Get "plan.txt") | quote }}',
+      inOwnNamespace,
+    ),
+    "tenants/ash/.gitkeep": "reason: hidden\n",
+    "tenants/birch/README.md": "mode: default\n",
+    "hidden/.ash.yaml": "plan: large\n",
+  };
+}
+
+function generateDirectInputs({ overlaysBy, chartBy, hasGenerator }: Layout): Tree {
   const generator = hasGenerator ? "configMapGenerator:\n  - name: options\n    files:\n      - options.yaml\n" : "";
   const prunes = overlaysBy === "flux";
   return {
@@ -150,10 +210,15 @@ function isDeclaration(name: string): boolean {
 }
 
 /** Returns the changed tree, and what was done. */
-export function mutate(tree: Tree, { kind, target, detail, updatesReferences }: Mutation): readonly [Tree, string] {
+export function mutate(tree: Tree, { kind, target, detail, isIndirect, updatesReferences }: Mutation): readonly [Tree, string] {
   const names = Object.keys(tree).filter((name) => !isDeclaration(name));
-  const folders = [...new Set(names.map(path.posix.dirname))].filter((folder) => !folder.startsWith("."));
-  const [file, folder] = [pick(names, target), pick(folders, target)];
+  const listFolders = (files: readonly string[]): readonly string[] =>
+    [...new Set(files.map(path.posix.dirname))].filter((folder) => !folder.startsWith("."));
+  const folders = listFolders(names);
+  const indirectNames = names.filter((name) => indirectInputPattern.test(name));
+  const targets = isIndirect && indirectNames.length > 0 ? indirectNames : names;
+  const file = pick(targets, target);
+  const folder = pick(listFolders(targets), target);
   const text = tree[file] ?? "";
   const relocate = (from: string, to: string | undefined): readonly [Tree, string] => [
     movePath(updatesReferences ? updateReferences(tree, from, to) : tree, from, to),
@@ -161,7 +226,7 @@ export function mutate(tree: Tree, { kind, target, detail, updatesReferences }: 
   ];
   switch (kind) {
     case "edit": {
-      const { index, 0: scalar } = pick([...text.matchAll(/(?<=: |- )[\w./:-]+$/gm)], detail);
+      const { index, 0: scalar } = pick([...text.matchAll(/(?<=: |- |=|: ")[\w./:-]+(?="?$)/gm)], detail);
       const edited = /\d/.test(scalar) ? scalar.replace(/\d+(?=\D*$)/, (digits) => `${Number(digits) + 1}`) : `${scalar}x`;
       return [{ ...tree, [file]: text.slice(0, index) + edited + text.slice(index + scalar.length) }, `edit ${scalar} in ${file}`];
     }

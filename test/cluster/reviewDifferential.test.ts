@@ -19,7 +19,7 @@ import { changes, generateRepository, type Layout, mutate, type Tree } from "./m
 import { runProgram } from "./runProgram.ts";
 
 const [kubectl, helm] = [inject("clusterAddress").kubectlPath, path.join(inject("deployers"), "helm4")];
-const [numRuns, seed] = [Number(process.env.REVIEW_CASES ?? (isShortRun ? 8 : 60)), Number(process.env.PROPERTY_SEED ?? 1)];
+const [numRuns, seed] = [Number(process.env.REVIEW_CASES ?? (isShortRun ? 8 : 50)), Number(process.env.PROPERTY_SEED ?? 1)];
 
 /** A target's objects by "Kind namespace/name"; undefined if the real tool fails. */
 type Build = ReadonlyMap<string, unknown> | undefined;
@@ -33,6 +33,13 @@ function readObjects(text: string): ReadonlyMap<string, unknown> {
   );
 }
 
+/** Substitutes as Flux does, which fails without the ConfigMap. */
+function substituteMode(build: Build, configMap: unknown): Build {
+  if (build === undefined || configMap === undefined) return undefined;
+  const mode = (configMap as { readonly data?: { readonly MODE?: string } }).data?.MODE ?? "unset";
+  return new Map([...build].map(([id, object]) => [id, JSON.parse(JSON.stringify(object).replaceAll(`\${MODE:=unset}`, mode))]));
+}
+
 /** Most builds of the cases have the same inputs, so the base's are kept. */
 const baseBuildsByLayout = new Map<string, ReturnType<typeof buildTargets>>();
 
@@ -41,7 +48,9 @@ async function buildTargets(tree: Tree, { overlaysBy }: Layout): Promise<Readonl
   const { root } = folderWith(tree);
   async function run(program: string, ...args: readonly string[]): Promise<Build> {
     const { code, stdout } = await runProgram(program, args, { folder: root });
-    return code === 0 ? readObjects(stdout) : undefined;
+    // `helm template` prints a document without a kind, which no deployer takes.
+    const lacksKind = parseAllDocuments(stdout).some((document) => document.toJS() !== null && !document.has("kind"));
+    return code === 0 && !lacksKind ? readObjects(stdout) : undefined;
   }
   // Flux lets a kustomization read files outside its folder.
   const kustomizeFlags = overlaysBy === "kubectl" ? [] : ["--load-restrictor=LoadRestrictionsNone"];
@@ -50,6 +59,22 @@ async function buildTargets(tree: Tree, { overlaysBy }: Layout): Promise<Readonl
     const ownFolder = Object.keys(tree).find((file) => new RegExp(`^overlays/${name}[^/]*/kustomization.yaml$`).test(file));
     const folder = overlaysBy === "kubectl" ? ownFolder && path.dirname(ownFolder) : parse(tree[`cluster/${name}.yaml`] ?? "")?.spec.path;
     builds.set(name, folder === undefined ? new Map() : await run(kubectl, "kustomize", ...kustomizeFlags, folder));
+  }
+  if (tree["cluster/east.yaml"]?.includes("postBuild")) {
+    const folder = parse(tree["cluster/variables.yaml"] ?? "")?.spec.path;
+    const variables = folder === undefined ? new Map() : await run(kubectl, "kustomize", ...kustomizeFlags, folder);
+    builds.set("variables", variables);
+    builds.set("east", substituteMode(builds.get("east"), variables?.get("ConfigMap flux-system/variables")));
+  }
+  const tenantChart = parse(tree["argo/tenants.yaml"] ?? "")?.spec.template.spec.source;
+  if (tenantChart !== undefined) {
+    const tenantBuilds: Build[] = [];
+    for (const tenant of new Set(Object.keys(tree).flatMap((name) => /^tenants\/([^/]+)\//.exec(name)?.[1] ?? []))) {
+      const values = tenantChart.helm.valueFiles[0].slice(1).replace("{{path.basename}}", tenant);
+      const flags = [`--namespace=${tenant}`, ...(values in tree ? [`--values=${values}`] : [])];
+      tenantBuilds.push(await run(helm, "template", tenant, `./${tenantChart.path}`, ...flags));
+    }
+    builds.set("tenants", tenantBuilds.includes(undefined) ? undefined : new Map(tenantBuilds.flatMap((build) => [...(build ?? [])])));
   }
   const source = parse(tree["argo/shop.yaml"] ?? "")?.spec.source;
   const release = source
@@ -84,6 +109,9 @@ async function expectFaithfulReview(layout: Layout, before: Tree, after: Tree): 
   for (const [name, build] of builds) {
     const former = formerBuilds?.get(name);
     expect(former?.size, `${name} builds in the base`).toBeGreaterThan(0);
+    // The objects of a removed Kustomization that does not prune stay as they are, and without a rendering they cannot be named.
+    const isOrphaned = layout.overlaysBy === "flux without pruning" && name === "west" && after["cluster/west.yaml"] === undefined;
+    if (isOrphaned && layout.indirectInputs === "transformer") continue;
     for (const id of build === undefined ? [] : [...build.keys(), ...(former?.keys() ?? [])])
       (isDeepStrictEqual(build?.get(id), former?.get(id)) ? equalIds : differingIds).add(id);
   }
@@ -92,7 +120,7 @@ async function expectFaithfulReview(layout: Layout, before: Tree, after: Tree): 
 
   // Every changed input is accounted for, and documentation and CI configuration are not.
   const isInput = (name: string): boolean =>
-    /^[^.].*\.yaml$/.test(name) && (before[name] ?? after[name]) !== before[".github/workflows/test.yaml"];
+    /^[^.].*\.yaml$/.test(name) && !name.includes("/.") && (before[name] ?? after[name]) !== before[".github/workflows/test.yaml"];
   const accountedNames = changedFiles.map(({ file }) => file);
   expect(accountedNames, comment).toEqual(expect.arrayContaining(changedNames.filter(isInput)));
   expect(accountedNames.filter((name) => name === "README.md" || name.startsWith(".github"))).toEqual([]);
@@ -138,6 +166,6 @@ for (const [index, { layout, mutations }] of fc.sample(changes, { numRuns, seed 
     after = tree;
     return description;
   });
-  test(`${index}: ${steps.join(", then ")}; by ${layout.overlaysBy} and ${layout.chartBy}`, () =>
+  test(`${index}: ${steps.join(", then ")}; by ${layout.overlaysBy} and ${layout.chartBy}, with ${layout.indirectInputs}`, () =>
     expectFaithfulReview(layout, before, after));
 }

@@ -1,17 +1,18 @@
 /**
  * Finds the units that a change affects, by building those that it can reach in base and head. A unit is affected if its deployer object
- * or its rendering differs. If the rendering is only partly known, a changed input is enough.
+ * or its rendering differs. If the rendering is only partly known, a changed input is enough, and if its inputs are, any change in reach.
  */
 import path from "node:path";
 import { getOrCompute } from "../../../shared/fieldpath/collections.ts";
-import { stringAt, type Value } from "../../../shared/fieldpath/value.ts";
+import type { Value } from "../../../shared/fieldpath/value.ts";
 import { formatKindNamespaceName, isWithin, projectConfigName, toMountPath, toWorkingTreePath } from "../../io/files/public.ts";
 import { createDeclaredUnit, listUnitAndAncestors } from "../../repository/catalog/public.ts";
-import { type ApplyUnit, getSettingsObjectKeys, getToolProfile, isProjectKind } from "../../repository/deployers/public.ts";
+import { type ApplyUnit, getSettingsObjectKeys, getToolProfile } from "../../repository/deployers/public.ts";
 import { type BuiltUnit, buildUnit, getOrAddSelection, traverseUnits, type UnitTree } from "../selection/unitTree.ts";
 import { type BuildRecords, createBuildRecords } from "./buildRecords.ts";
 import { createFileClosure, createTextLoader, hasChangedInput, listUnitPaths, type Sides } from "./changedInputs.ts";
 import {
+  getStableValue,
   haveOtherComments,
   haveOtherOutput,
   isPartlyKnown,
@@ -20,12 +21,14 @@ import {
   usesVariable,
 } from "./compareBuilds.ts";
 import { findChangedDocumentation } from "./documentation.ts";
+import { openInputSets } from "./inputSets.ts";
 import { dropFilesListedOnOtherSide } from "./listedFiles.ts";
 import { findFormerRelease, matchMovedUnits } from "./movedUnits.ts";
 import { indexNamesakes } from "./namesakes.ts";
 import { findReach, haveSameDeclaration, isReferenceable, listDifferingObjects } from "./reach.ts";
 import { createUnitUses, type UnitUses } from "./unitUse.ts";
 import { type BaseGap, createUnreadableInputFinder } from "./unreadableInputs.ts";
+import { findChangedInput, findUnresolvedInputs, type UnresolvedInputs } from "./unresolvedInputs.ts";
 import { findUnusedValues } from "./unusedValues.ts";
 
 export interface UnitChanges {
@@ -44,6 +47,8 @@ export interface UnitChanges {
   isMoved(unit: ApplyUnit): boolean;
   /** Whether the unit's deployer object or its `.field-ownership.yaml` differs from the base. */
   findChangedSetting(unit: ApplyUnit): "declaration" | "configuration" | undefined;
+  /** Names a ConfigMap or Secret of a unit that the change edits, and that its builds could not look up. */
+  findUnresolvedChange(unit: ApplyUnit): string | undefined;
   readonly uses: UnitUses;
   readonly records: BuildRecords;
   /** The changed files that only a build could show to be inputs. */
@@ -69,6 +74,7 @@ interface Comparison {
   /** The changed objects that other units may refer to. */
   readonly changedObjects: readonly Value[];
   readonly changedVariables: readonly string[];
+  readonly unresolvedInputs: UnresolvedInputs | undefined;
 }
 
 export async function findAffectedUnits(sides: Sides): Promise<UnitChanges> {
@@ -79,9 +85,10 @@ export async function findAffectedUnits(sides: Sides): Promise<UnitChanges> {
   const loadTexts = createTextLoader(sides);
   const changed = createFileClosure(sides, loadTexts);
   await changed.add(revision.changedFiles);
-  const reach = await findReach(sides, changed, loadTexts);
-  await addUnitsWithoutInputs(sides);
   const documentation = await findChangedDocumentation(sides);
+  const inputSets = await openInputSets(sides, loadTexts, documentation);
+  const reach = await findReach(sides, changed, loadTexts, inputSets);
+  await addUnitsWithoutInputs(sides);
   const changedInputs = documentation.size === 0 ? changed : createFileClosure(sides, loadTexts);
   await changedInputs.add(revision.changedFiles.filter((file) => !documentation.has(file)));
 
@@ -93,6 +100,7 @@ export async function findAffectedUnits(sides: Sides): Promise<UnitChanges> {
   const droppedIds = new Set<string>();
   const findUnreadableInput = createUnreadableInputFinder(sides, loadTexts);
   const unreadableInputsById = new Map<string, BaseGap>();
+  const unresolvedChangesById = new Map<string, string>();
   const findFormerKubectlUnit = createKubectlUnitMatcher(sides);
   const movedUnitsById = matchMovedUnits(sides, findFormerKubectlUnit);
   const namesakes = indexNamesakes(sides);
@@ -154,11 +162,8 @@ export async function findAffectedUnits(sides: Sides): Promise<UnitChanges> {
       buildUnit(head, getOrAddSelection(head, unit)),
       isKnownToDiffer ? undefined : buildFormer(),
     ]);
-    // Other units take their values only from a parent, but their project from anywhere.
     const listReferenceable = (built: BuiltUnit | undefined): readonly Value[] =>
-      (built?.rendered?.rendering.objects ?? [])
-        .map(({ value }) => value)
-        .filter((value) => (after.children.length > 0 ? isReferenceable(value) : isProjectKind(stringAt(value, "kind"))));
+      (built?.rendered?.rendering.objects ?? []).map(getStableValue).filter(isReferenceable);
     // A unit that is known to differ is built in the base only to tell which other units do.
     const before = builtFormer ?? (after.children.length + listReferenceable(after).length > 0 ? await buildFormer() : undefined);
     const children = pairChildren(after, before);
@@ -185,19 +190,25 @@ export async function findAffectedUnits(sides: Sides): Promise<UnitChanges> {
     }
     const unreadableInput = await findUnreadableInput(unit, former ?? unit, is?.rendering.files);
     if (unreadableInput !== undefined) unreadableInputsById.set(unit.id, unreadableInput);
-    const isAffected = isKnownToDiffer || unreadableInput !== undefined || (await differs(former ?? unit));
-    records.add({ after, before, former, isAffected });
-    return { isAffected, failsToBuild: is?.rendering.refusal?.failure !== undefined, children, changedObjects, changedVariables };
+    const unprovenChanges = await inputSets.listUnprovenChanges(after, before);
+    const isAffected = isKnownToDiffer || unreadableInput !== undefined || unprovenChanges.length > 0 || (await differs(former ?? unit));
+    records.add({ after, before, former, isAffected, unprovenChanges });
+    const failsToBuild = is?.rendering.refusal?.failure !== undefined;
+    return { isAffected, failsToBuild, children, changedObjects, changedVariables, unresolvedInputs: findUnresolvedInputs(was, is) };
   }
 
   const comparisonsById = new Map<string, Promise<Comparison>>();
   const affectedIds = new Set<string>();
   const changedObjects: Value[] = [];
   async function visit(pair: UnitPair): Promise<readonly UnitPair[]> {
-    const { isAffected, children, changedVariables, ...comparison } = await getOrCompute(comparisonsById, pair.unit.id, () =>
-      compare(pair),
+    const { isAffected, children, changedVariables, unresolvedInputs, ...comparison } = await getOrCompute(
+      comparisonsById,
+      pair.unit.id,
+      () => compare(pair),
     );
-    if (isAffected || (hasChangedProject(pair.unit) && !comparison.failsToBuild)) affectedIds.add(pair.unit.id);
+    const reference = unresolvedInputs && findChangedInput(unresolvedInputs, reach.listVersions);
+    if (reference !== undefined) unresolvedChangesById.set(pair.unit.id, reference);
+    if (isAffected || reference !== undefined || (hasChangedProject(pair.unit) && !comparison.failsToBuild)) affectedIds.add(pair.unit.id);
     for (const { unit, isNewChild } of children)
       if (isNewChild || usesVariable(unit.declaration?.value ?? null, changedVariables)) affectedIds.add(unit.id);
     changedObjects.push(...comparison.changedObjects);
@@ -239,6 +250,7 @@ export async function findAffectedUnits(sides: Sides): Promise<UnitChanges> {
       if (former !== undefined && isRedeclared(former, built)) return "declaration";
       return isReconfigured(unit) ? "configuration" : undefined;
     },
+    findUnresolvedChange: ({ id }) => unresolvedChangesById.get(id),
     uses,
     records,
     documentation,

@@ -36,6 +36,7 @@ import type { Sides } from "./changedInputs.ts";
 import { listInputChanges } from "./inputChanges.ts";
 import type { ObjectDifference, ObjectVersions } from "./objectVersions.ts";
 import { createDataAccount, type DataAccount } from "./unaccountedData.ts";
+import { withUnresolvedChange } from "./unresolvedInputs.ts";
 import { markUntouchedGaps } from "./untouchedGaps.ts";
 import { findUnusedValues } from "./unusedValues.ts";
 
@@ -68,6 +69,8 @@ export function createBaseComparison(sides: Sides, changes: UnitChanges, findClu
   }
 
   async function settleUnknowns(unit: ApplyUnit, prediction: PredictedUnit): Promise<PredictedUnit> {
+    const unresolvedChange = changes.findUnresolvedChange(unit);
+    if (unresolvedChange !== undefined) return withUnresolvedChange(prediction, unresolvedChange);
     const plan = prediction.gaps.length === 0 ? prediction : markUntouchedGaps(prediction, sides, findClusterView?.(unit).own);
     const hasUnknowns = plan.gaps.some(({ cause }) => cause === "encrypted") || plan.objects.some(({ action }) => action === "notChecked");
     const own = hasUnknowns ? findClusterView?.(unit).own : undefined;

@@ -1,11 +1,9 @@
-/** Keeps what the comparison of each unit's two builds has shown, so that neither is needed again: its changed inputs and objects. */
-import path from "node:path";
 import { getOrCompute, groupByEachKey } from "../../../shared/fieldpath/collections.ts";
 import { couldBeManifest } from "../../../shared/manifest/couldBeManifest.ts";
-import { listFolderAndAncestors, toWorkingTreePath } from "../../io/files/public.ts";
+import { toWorkingTreePath } from "../../io/files/public.ts";
 import type { ApplyUnit } from "../../repository/deployers/public.ts";
 import { type BuiltUnit, buildUnit, getOrAddSelection, type UnitTree } from "../selection/unitTree.ts";
-import { indexLinks, type Sides } from "./changedInputs.ts";
+import { createPathLister, type Sides } from "./changedInputs.ts";
 import { type ObjectVersions, pairObjects } from "./objectVersions.ts";
 import { isRenderedFrom } from "./renderedFiles.ts";
 
@@ -15,13 +13,15 @@ interface ComparedBuilds {
   readonly before: BuiltUnit | undefined;
   readonly former: ApplyUnit | undefined;
   readonly isAffected: boolean;
+  /** The changed files within the reach of an incomplete set of inputs. */
+  readonly unprovenChanges: readonly string[];
 }
 
 export interface BuildRecords {
   add(builds: ComparedBuilds): void;
   /** Lists a changed file's path, and those through which links lead to it. */
   listPaths(changedFile: string): readonly string[];
-  /** Lists the units of the head whose build, on either side, has read a changed file. */
+  /** Lists the units of the head whose build, on either side, has read a changed file, or that may read it unseen. */
   listReaders(changedFile: string): readonly ApplyUnit[];
   /** Whether a unit's builds may not show all that it reads. Undefined if it was not built. */
   mayReadMore(unit: ApplyUnit): boolean | undefined;
@@ -35,13 +35,7 @@ export interface BuildRecords {
 
 export async function createBuildRecords(sides: Sides): Promise<BuildRecords> {
   const { head, base, revision } = sides;
-  const linksByTarget = await indexLinks(revision);
-  const listPaths = (file: string): readonly string[] => [
-    file,
-    ...(linksByTarget.size === 0 ? [] : listFolderAndAncestors(file)).flatMap((target) =>
-      (linksByTarget.get(target) ?? []).map((link) => path.join(link, path.relative(target, file))),
-    ),
-  ];
+  const listPaths = await createPathLister(revision);
   const changedFilesByPath = groupByEachKey(revision.changedFiles, listPaths);
   const readersByFile = new Map<string, Set<ApplyUnit>>();
   const mayReadMoreById = new Map<string, boolean>();
@@ -72,13 +66,14 @@ export async function createBuildRecords(sides: Sides): Promise<BuildRecords> {
   }
 
   return {
-    add({ after, before, former, isAffected }) {
+    add({ after, before, former, isAffected, unprovenChanges }) {
       const { unit } = after.selection;
       const lacksFormer = former !== undefined && before === undefined;
       if (after.rendered?.isPinned) pinnedIds.add(unit.id);
       if (after.rendered?.rendering.refusal !== undefined) refusedIds.add(unit.id);
       recordReads(head, after, unit);
       if (before !== undefined) recordReads(base, before, unit);
+      for (const file of unprovenChanges) getOrCompute(readersByFile, file, () => new Set()).add(unit);
       mayReadMoreById.set(unit.id, lacksFormer || mayReadMore(after) || (before !== undefined && mayReadMore(before)));
       if (lacksFormer) unbuiltFormersById.set(unit.id, former);
       else if (isAffected) versionsById.set(unit.id, Promise.resolve(pairObjects(sides, before, after)));

@@ -1,7 +1,7 @@
 /** Follows changed files through the repository's indexes, in base and head, to the folders that they are part of. Nothing is rendered. */
 import path from "node:path";
 import { getOrCompute, memoize } from "../../../shared/fieldpath/collections.ts";
-import { isList, isMap, listScalars, stringAt, stringsAt, type Value } from "../../../shared/fieldpath/value.ts";
+import { listScalars } from "../../../shared/fieldpath/value.ts";
 import { couldBeManifest } from "../../../shared/manifest/couldBeManifest.ts";
 import { isLockedByGitCrypt } from "../../../shared/manifest/gitCrypt.ts";
 import { isLfsPointer } from "../../../shared/manifest/gitLfs.ts";
@@ -105,7 +105,7 @@ export function createFileClosure(
 }
 
 /** Git reports a change only under the file's real path, so the links to it are needed. A link that is new is itself a change. */
-export async function indexLinks(revision: Revision): Promise<ReadonlyMap<string, readonly string[]>> {
+async function indexLinks(revision: Revision): Promise<ReadonlyMap<string, readonly string[]>> {
   const linksByTarget = new Map<string, string[]>();
   for (const link of revision.links)
     for (const file of [link, toMountPath(revision, link)]) {
@@ -114,6 +114,17 @@ export async function indexLinks(revision: Revision): Promise<ReadonlyMap<string
         getOrCompute(linksByTarget, toWorkingTreePath(revision, toMountPath(revision, target)), () => []).push(link);
     }
   return linksByTarget;
+}
+
+/** Returns a function that lists a changed file's path, and those through which links lead to it. */
+export async function createPathLister(revision: Revision): Promise<(changedFile: string) => readonly string[]> {
+  const linksByTarget = await indexLinks(revision);
+  return (file) => [
+    file,
+    ...(linksByTarget.size === 0 ? [] : listFolderAndAncestors(file)).flatMap((target) =>
+      (linksByTarget.get(target) ?? []).map((link) => path.join(link, path.relative(target, file))),
+    ),
+  ];
 }
 
 function indexChartDependencies(texts: ReadonlyMap<string, string>): ReadonlyMap<string, readonly string[]> {
@@ -129,8 +140,10 @@ function indexChartDependencies(texts: ReadonlyMap<string, string>): ReadonlyMap
 export function listUnitPaths({ source, declaration, declaredAt }: ApplyUnit, root: string): readonly string[] {
   if (declaration?.renderBlocker !== undefined) {
     // What a template reads is unknown: a helmfile may read anything beside it, and a generator anything below its fixed paths.
+    // The whole repository is not its own, but only within its reach.
     if (!declaration.isManifest) return [path.dirname(declaration.file)];
-    return listFixedPathPrefixes(declaration.value).map((prefix) => joinWithin(root, prefix));
+    const fixedParts = (declaration.pathPatterns ?? []).map((pattern) => joinWithin(root, findFixedPart(pattern)));
+    return [...listDeclaredPaths(declaration), ...fixedParts.filter((folder) => folder !== root)];
   }
   if (declaration !== undefined) return listDeclaredPaths(declaration);
   if (source.kind === "kustomization") return [source.folder];
@@ -139,19 +152,10 @@ export function listUnitPaths({ source, declaration, declaredAt }: ApplyUnit, ro
   return [path.basename(declaredAt.file) === "Chart.yaml" ? path.dirname(declaredAt.file) : declaredAt.file];
 }
 
-/** Lists the folders with which the `path` values and the values files begin, up to their first template or wildcard. */
-function listFixedPathPrefixes(value: Value): readonly string[] {
-  if (!isMap(value) && !isList(value)) return [];
-  const sourcePath = stringAt(value, "path") ?? "";
-  // A values file is relative to the source's path, unless it starts at the root of a repository, as `$values/` does.
-  const valuesFiles = stringsAt(value, "helm", "valueFiles").map((file) =>
-    /^[$/]/.test(file) ? file.slice(file.indexOf("/") + 1) : path.posix.join(sourcePath, file),
-  );
-  const prefixes = [sourcePath, ...valuesFiles].flatMap((template) => {
-    const [prefix = "", variablePart] = template.split(/[{*]/, 2);
-    return (variablePart === undefined ? prefix : prefix.slice(0, prefix.lastIndexOf("/") + 1)) || [];
-  });
-  return [...prefixes, ...[...value.values()].flatMap(listFixedPathPrefixes)];
+/** Returns a path as it is, or the folder with which it begins if it has a template, a variable or a wildcard. */
+export function findFixedPart(pattern: string): string {
+  const [prefix = "", variablePart] = pattern.split(/[{$*?[]/, 2);
+  return variablePart === undefined ? prefix : prefix.slice(0, prefix.lastIndexOf("/") + 1);
 }
 
 /** Whether a path from which a unit is built has changed. In a folder with a kustomization, only what that includes counts. */

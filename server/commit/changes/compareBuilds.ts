@@ -19,7 +19,7 @@ export function haveOtherOutput(before: RenderedUnit, after: RenderedUnit, revis
 }
 
 /** An object with a generated value differs at every render, so only its kind is compared. Its inputs decide instead. */
-function getStableValue({ value, unknownInputs = [] }: RenderedObject): Value {
+export function getStableValue({ value, unknownInputs = [] }: RenderedObject): Value {
   return unknownInputs.some(({ name }) => name === randomInputName) ? (stringAt(value, "kind") ?? "") : value;
 }
 
@@ -62,7 +62,11 @@ export function listChangedVariables(references: readonly (readonly [Value, Valu
 export function usesVariable(value: Value, names: readonly string[]): boolean {
   if (names.length === 0) return false;
   const nameSet = new Set(names);
-  return [...printJson(value).matchAll(/\$\{#?(\w+)/g)].some(([, name = ""]) => nameSet.has(name));
+  return listUsedVariables(value).some((name) => nameSet.has(name));
+}
+
+export function listUsedVariables(value: Value): readonly string[] {
+  return [...printJson(value).matchAll(/\$\{#?(\w+)/g)].map(([, name = ""]) => name);
 }
 
 const directivePattern = /field-ownership-ignore:|field-manager:|apply-with:|apply-partial:/;

@@ -24,14 +24,14 @@ import { getRepositoryRelativeName, unitDiscoveries } from "../../repository/dep
 import type { InputFileText } from "../../unit/types/public.ts";
 import type { UnitTree } from "../selection/unitTree.ts";
 import { createTextLoader } from "./changedInputs.ts";
+import { changesFolders, createReachSearch, workflowPattern } from "./openReaders.ts";
 
 const documentPattern = /\.(?:md|markdown|rst|adoc)$/i;
-const workflowPattern = /^\.github\/workflows\/[^/]+\.ya?ml$/;
 /** Any other name may be put together by a template, as that of a values file often is. */
 const hiddenFilePattern = /(?:^|\/)\.[^/]+\.ya?ml$/;
 /** The keys with which an Application or a HelmRelease names a file of any type. */
 const fileReferencePattern = /fileParameters|valueFiles|valuesFiles?/;
-/** A plugin of Argo CD may read anything in its folder. Its key holds a map. */
+/** The key of an Argo CD plugin, which holds a map. */
 const pluginPattern = /\bplugin["']?:[ \t]{0,99}[{&*#\r\n]/;
 const maxChangedFiles = 1_000;
 const maxWorkflowBytes = 1024 * 1024;
@@ -54,17 +54,26 @@ export async function isOutOfReach(head: UnitTree, revision: Revision, inputs: r
   for (const file of changedFiles) if (await isReadByItsPlace(file, revision)) return false;
 
   const { index } = head.files;
-  await head.indexFiles(changedFiles);
+  // One kustomization makes the index read all.
+  const kustomization = inputs.find(({ path: file = "" }) => kustomizationNames.includes(path.basename(file)))?.path;
+  await head.indexFiles(kustomization === undefined ? changedFiles : [...changedFiles, kustomization]);
+  // A generator goes by folders, whatever they hold, and a source fails without its own.
+  if (index.listUnrenderedObjects().length > 0)
+    for (const file of changedFiles) if (await changesFolders(head, revision, file)) return false;
   // A helmfile's templates can read any file.
   const hasHelmfile = index.listUnrenderedDeclarations().some(({ isManifest }) => !isManifest);
   if (hasHelmfile || head.files.findFirstUnindexedPath() !== undefined) return false;
   const names = [...new Set(changedFiles.map((file) => path.basename(file)))];
-  const mayServePlugin = changedFiles.some((file) => !hasDocumentationName(getName(file)));
-  const hiddenNames = changedFiles.map(getName).filter(isHiddenFileOfOtherTool);
+  const documentation = new Set(changedFiles.filter((file) => hasDocumentationName(getName(file))));
+  if ((await createReachSearch(head, revision, documentation).listReaders()).length > 0) return false;
+  const otherNames = changedFiles.map(getName).filter((name) => !workflowPattern.test(name));
+  const unbuiltFiles = new Set(index.listFilesNeedingRendering());
   for (const [file, text] of await createTextLoader({ head, revision })()) {
     const namesFiles = [...kustomizationNames, projectConfigName].includes(path.basename(file)) || fileReferencePattern.test(text);
-    if ((namesFiles && names.some((name) => text.includes(name))) || (mayServePlugin && pluginPattern.test(text))) return false;
-    if (hiddenNames.some((name) => unitDiscoveries.some((discovery) => discovery.mayComeAcross?.(text, name)))) return false;
+    if (namesFiles && names.some((name) => text.includes(name))) return false;
+    // The reach of a plugin in a template, a patch or a chart's values is known only after a build.
+    if (pluginPattern.test(text) && (unbuiltFiles.has(file) || index.findDeclaredIn(file).length === 0)) return false;
+    if (otherNames.some((name) => unitDiscoveries.some((discovery) => discovery.mayComeAcross?.(text, name)))) return false;
   }
   return changedFiles.every((file) => index.listIncludingFolders(file).length === 0);
 }

@@ -3,15 +3,16 @@
  * nothing else, since the reached units are then compared.
  */
 import path from "node:path";
-import { memoize } from "../../../shared/fieldpath/collections.ts";
+import { getOrCompute, memoize } from "../../../shared/fieldpath/collections.ts";
 import { printJson } from "../../../shared/fieldpath/json.ts";
 import { stringAt, type Value } from "../../../shared/fieldpath/value.ts";
 import { couldBeManifest } from "../../../shared/manifest/couldBeManifest.ts";
 import { readDocumentsAsKubectl } from "../../../shared/manifest/kubectlValues.ts";
 import { isWithin, listFolderAndAncestors, readTextFile, toMountPath, toWorkingTreePath } from "../../io/files/public.ts";
-import { haveOtherSettings } from "../../repository/catalog/public.ts";
-import { type ApplyUnit, isGenerator, unitDiscoveries } from "../../repository/deployers/public.ts";
+import { haveOtherSettings, listProvidingFiles } from "../../repository/catalog/public.ts";
+import { type ApplyUnit, isGenerator, listValueSources, unitDiscoveries } from "../../repository/deployers/public.ts";
 import { createFileClosure, type FileClosure, type LoadTexts, listIncludingFolders, listUnitPaths, type Sides } from "./changedInputs.ts";
+import type { InputSets } from "./inputSets.ts";
 
 export interface Reach {
   /** Whether the change can reach a unit, of the base or the head. */
@@ -20,6 +21,8 @@ export interface Reach {
   addChangedObjects(objects: readonly Value[]): Promise<boolean>;
   /** Whether a reference such as "Secret db" names an object that has changed. */
   hasChanged(reference: string): boolean;
+  /** Lists the changed objects that a reference names, as base and head have them. */
+  listVersions(reference: string): readonly Value[];
 }
 
 /** The kinds from which deployers take variables, values, sources and permissions, by name. */
@@ -39,7 +42,7 @@ export function listDifferingObjects(before: readonly Value[], after: readonly V
   return [...was, ...is].flatMap(([text, object]) => (was.has(text) && is.has(text) ? [] : [object]));
 }
 
-export async function findReach(sides: Sides, changed: FileClosure, loadTexts: LoadTexts): Promise<Reach> {
+export async function findReach(sides: Sides, changed: FileClosure, loadTexts: LoadTexts, inputSets: InputSets): Promise<Reach> {
   const { head, base, revision } = sides;
   const hasDeployers = [head, base].some(({ files }) => files.index.listUnrenderedObjects().length > 0);
   const listDeclaringFiles = (target: string): readonly string[] =>
@@ -48,7 +51,9 @@ export async function findReach(sides: Sides, changed: FileClosure, loadTexts: L
     );
   // A reached unit is found through its parent, so the file that declares it counts as reached too.
   const reached = createFileClosure(sides, loadTexts, listDeclaringFiles);
-  const [objectNames, references, fileNames] = [new Set<string>(), new Set<string>(), new Set<string>()];
+  const objectNames = new Set<string>();
+  const fileNames = new Set<string>();
+  const versionsByReference = new Map<string, Set<Value>>();
 
   /** A reference is found by its text alone, because patches, templates and variables can add one anywhere. */
   const mentionsChange = (text: string): boolean =>
@@ -68,13 +73,13 @@ export async function findReach(sides: Sides, changed: FileClosure, loadTexts: L
   }
 
   function addObjectNames(objects: readonly Value[]): boolean {
-    const countBefore = references.size;
+    const countBefore = versionsByReference.size;
     for (const object of hasDeployers ? objects.filter(isReferenceable) : []) {
       const name = stringAt(object, "metadata", "name") ?? "";
       objectNames.add(name);
-      references.add(`${stringAt(object, "kind")} ${name}`);
+      getOrCompute(versionsByReference, `${stringAt(object, "kind")} ${name}`, () => new Set()).add(object);
     }
-    return references.size > countBefore;
+    return versionsByReference.size > countBefore;
   }
 
   let reachesEverything = [head, base].some(({ files }) => files.findFirstUnindexedPath() !== undefined);
@@ -92,11 +97,17 @@ export async function findReach(sides: Sides, changed: FileClosure, loadTexts: L
     addObjectNames(objects);
     reachesEverything ||= haveOtherSettings(before, after) || objects.some((object) => stringAt(object, "kind") === "ArtifactGenerator");
   }
-  await reached.add(changed.files);
+  await reached.add([...changed.files, ...inputSets.readerFiles]);
+  // A unit outside of the inputs is not compared, so what it builds counts as changed if its files do.
+  const isBuiltFromChange = (file: string): boolean =>
+    !head.inputTexts.has(file) &&
+    listIncludingFolders(sides, file).some((folder) => changed.files.has(path.join(folder, "kustomization.yaml")));
+  for (const { kind, name } of head.files.index.listDeclarations().flatMap(({ deployer }) => listValueSources(deployer)))
+    if (listProvidingFiles(head.files.index, kind, name).some(isBuiltFromChange)) objectNames.add(name);
   for (const file of revision.changedFiles) {
     const includingFolders = listIncludingFolders(sides, file);
     if ([file, ...includingFolders].flatMap(listFolderAndAncestors).some((target) => listDeclaringFiles(target).length > 0)) continue;
-    // The indexes lack rare kinds of references, such as a kustomization's `openapi` or an Application's `fileParameters`.
+    // A parent's patch can add a reference to any file, such as a values file.
     if (includingFolders.length === 0) fileNames.add(getLastWord(file));
     const isApplicable =
       includingFolders.length > 0 ||
@@ -124,6 +135,7 @@ export async function findReach(sides: Sides, changed: FileClosure, loadTexts: L
         reached.hasFolder() ||
         (declaration?.isManifest === false ? reached : changed).files.has(declaringFile) ||
         paths.some(reached.covers) ||
+        inputSets.isDeclarationReached(unit) ||
         settingFolders.some((folder) => [declaringFile, ...paths].some((unitPath) => isWithin(unitPath, folder))) ||
         (declaration !== undefined && objectNames.size + fileNames.size > 0 && mentionsChange(printDeclaration(declaration)))
       );
@@ -133,7 +145,8 @@ export async function findReach(sides: Sides, changed: FileClosure, loadTexts: L
       await addMentioningFiles();
       return true;
     },
-    hasChanged: (reference) => references.has(reference),
+    hasChanged: (reference) => versionsByReference.has(reference),
+    listVersions: (reference) => [...(versionsByReference.get(reference) ?? [])],
   };
 }
 

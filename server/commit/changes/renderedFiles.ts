@@ -3,11 +3,11 @@ import path from "node:path";
 import { toSlashes } from "../../io/files/public.ts";
 import type { RenderedUnit } from "../../repository/catalog/public.ts";
 
-const chartPartPattern = /^(?:(?:templates|crds|charts)\/|(?:Chart|values|requirements)\.(?:yaml|lock|schema\.json)$|\.\.\/)/;
+const chartPartPattern = /^(?:(?:templates|crds|charts)\/|(?:Chart|values|requirements)\.(?:yaml|lock|schema\.json)$|\.helmignore$|\.\.\/)/;
 
 /** Helm loads every file of a chart's folder, also the values that only another release takes. */
-export function isRenderedFrom({ release, rendering }: RenderedUnit, file: string): boolean {
-  if (release === undefined || !path.isAbsolute(release.chart) || release.values.includes(file)) return true;
+export function isRenderedFrom({ release, rendering, deployerInputs }: RenderedUnit, file: string): boolean {
+  if (release === undefined || !path.isAbsolute(release.chart) || release.values.includes(file) || deployerInputs?.has(file)) return true;
   const name = toSlashes(path.relative(release.chart, file));
   if (chartPartPattern.test(name)) return true;
   const isTemplate = (other: string): boolean => other.split(path.sep).includes("templates");

@@ -7,6 +7,7 @@ import type { WorkspaceFiles } from "../../io/files/public.ts";
 import type { ApplyUnit } from "../deployers/applyUnit.ts";
 import { unitDiscoveries } from "../deployers/registry.ts";
 import { getToolProfile } from "../deployers/tools.ts";
+import { listProvidingFiles } from "./providingFiles.ts";
 import type { RenderedUnit } from "./renderings.ts";
 
 type TextsByPath = ReadonlyMap<string, string>;
@@ -45,7 +46,7 @@ export function createKeptParents(index: Pick<WorkspaceFiles["index"], "findFile
     // A unit finds its variables and sources by name, so an edit can supply one from a file that the unit has not read.
     const suppliers = [...(referencedObjects?.keys() ?? [])].flatMap((reference) => {
       const [kind = "", name = ""] = reference.split(" ");
-      return index.findFilesWithObject(kind, name);
+      return listProvidingFiles(index, kind, name);
     });
     return !editedFiles.some(
       (file) => rendering.files.has(file) || suppliers.includes(file) || haveOtherSettings(before.get(file) ?? "", after.get(file) ?? ""),

@@ -15,6 +15,8 @@ export type ListLiveObjects = (file: string, resource: ListableCustomResource) =
 export interface UnitRenderContext extends RenderContext {
   /** Keeps the parents' renderings beyond one run. */
   readonly parents?: KeptParents | undefined;
+  /** Set while a unit is built for the values that it gives another. It takes its own as they are written, which ends any cycle. */
+  readonly isProviding?: true;
 }
 
 export interface DiscoveryContext extends UnitRenderContext {

@@ -6,6 +6,7 @@ export { findReleasesConfiguredByFile } from "./fileRenderings.ts";
 export { findInnerUnits, type InnerUnit, judgeInnerUnit, type ObjectInCluster } from "./innerUnits.ts";
 export { createKeptParents, haveOtherSettings } from "./keptParents.ts";
 export type { ListLiveObjects, UnitCatalog, Workspace } from "./model.ts";
+export { listProvidingFiles } from "./providingFiles.ts";
 export {
   type ChartClusterLookup,
   hasGuessedValues,

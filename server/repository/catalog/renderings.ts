@@ -68,6 +68,8 @@ export interface RenderedUnit {
   readonly rendering: Rendering;
   /** The objects that its deployer looked up, such as its source, by kind and name. The value is undefined if none was found. */
   readonly referencedObjects?: ReadonlyMap<string, Value | undefined>;
+  /** The files that its deployer reads itself, also where a chart's folder holds them. */
+  readonly deployerInputs?: ReadonlySet<string>;
   /** What is wrong with the deployer object, judged by the whole rendering. */
   readonly deployerFindings?: readonly UnitFindingDraft[];
   /** Set if a source is a tag or commit of this repository, which edits in the working tree do not change. */

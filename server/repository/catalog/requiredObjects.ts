@@ -66,7 +66,7 @@ export function listRequiredObjects(
 }
 
 /** The units, by ID, that apply a unit's deployer object, and those that apply theirs. A unit has a `parent` only if that changes the object. */
-function listAppliers(unit: ApplyUnit, finder: UnitFinder): ReadonlyMap<string, ApplyUnit> {
+export function listAppliers(unit: ApplyUnit, finder: UnitFinder): ReadonlyMap<string, ApplyUnit> {
   const units = new Map([[unit.id, unit]]);
   for (const { parent, declaration } of units.values())
     for (const applier of parent ? [parent] : declaration ? finder.findAllUnitsUsing(declaration.file) : [])

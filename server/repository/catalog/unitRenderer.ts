@@ -30,6 +30,7 @@ import { attachTemplateLocations, type LocatedValue, locateGeneratedText, parseL
 import { RenderError } from "../render/model.ts";
 import { addRenderOmissions, describeUnexpectedError, throwRenderError, withoutCertainty } from "../render/refusals.ts";
 import type { RenderContext } from "../render/renderer.ts";
+import { listProviders } from "./builtInputs.ts";
 import { listRenderedDeployerObjects, type RenderedDeployerObject } from "./builtObjects.ts";
 import { confirmFailures } from "./confirmFailures.ts";
 import type { UnitCatalog, UnitRenderContext } from "./model.ts";
@@ -65,6 +66,7 @@ export function createUnitRenderer(
   /** Returns the caches of one rendering run. Renders that pass the same map of unsaved texts belong to the same run. */
   const getRunCache = memoize((_openTexts: object) => ({
     parents: new Map<string, Promise<RenderedUnit>>(),
+    providers: new Map<string, Promise<RenderedUnit>>(),
     declared: new Map<LocatedValue, Promise<readonly ApplyDeclaration[]>>(),
   }));
 
@@ -126,6 +128,12 @@ export function createUnitRenderer(
     const createWorkspace = (workspaceUnit: ApplyUnit): UnitWorkspace =>
       createUnitWorkspace(record, {
         ...{ files, file, repository, context, ancestorUnits: ancestors, parse: reader.parse },
+        async renderProviders(request) {
+          const providers = context.isProviding ? [] : listProviders(unit, request, files.index, finder);
+          // The ancestors' builds have been searched already.
+          const others = providers.filter(({ id }) => !ancestors.some((ancestor) => ancestor.unit.id === id));
+          return Promise.all(others.map(async (provider) => (await renderProvider(provider, unit, context)).rendering));
+        },
         renderChart: (request) =>
           renderChart(
             workspaceUnit,
@@ -276,6 +284,7 @@ export function createUnitRenderer(
       ...(record.isPinned && { isPinned: true }),
       ...(record.checkDeployer && !record.isSourceUncertain && { deployerFindings: record.checkDeployer(rendering) }),
       referencedObjects: record.referencedObjects,
+      deployerInputs: new Set(texts.keys()),
       ...(release && { release }),
       rendering: texts.size === 0 ? rendering : { ...rendering, files: new Map([...texts, ...rendering.files]), outside: outsideFiles },
       listOtherUnitNamesUsing(file) {
@@ -308,6 +317,21 @@ export function createUnitRenderer(
 
   function renderAncestors({ parent }: ApplyUnit, context: UnitRenderContext): Promise<readonly RenderedUnit[]> {
     return Promise.all(listUnitAndAncestors(parent).map((ancestor) => renderParent(ancestor, context)));
+  }
+
+  /** A copy of the texts makes a run of its own. */
+  const copyTexts = memoize((open: ReadonlyMap<string, string>) => new Map(open));
+
+  /** Renders a unit once for all that take values from it. */
+  function renderProvider(provider: ApplyUnit, consumer: ApplyUnit, context: UnitRenderContext): Promise<RenderedUnit> {
+    const { open } = context;
+    return getOrCompute(getRunCache(open ?? context).providers, provider.id, () => {
+      const renderedIds = new Set(listUnitAndAncestors(consumer.parent).map(({ id }) => id));
+      const hasRenderedAncestors = open !== undefined && (provider.parent === undefined || renderedIds.has(provider.parent.id));
+      // In this run, any other ancestor may be waiting for the provider's values.
+      const ownRun = hasRenderedAncestors ? {} : { open: open === undefined ? new Map() : copyTexts(open), parents: undefined };
+      return render(provider, { ...context, ...ownRun, isProviding: true, ...(context.trace && { trace: "fields" }) });
+    });
   }
 
   /** Renders a unit once for all its children. `rendered` is its rendering, if the caller has just made one. */

@@ -10,6 +10,7 @@ import {
   getErrorCode,
   isLackedByDeployer,
   isWithin,
+  kustomizationNames,
   pathExists,
   type ReadScope,
   readTextFile,
@@ -25,6 +26,7 @@ import type { LocatedValue } from "../render/locatedValues.ts";
 import { RenderError, type RenderedObject, type Rendering, type RenderProblem } from "../render/model.ts";
 import { throwRenderError, throwRenderErrorAt, toReadProblem, toRenderProblem } from "../render/refusals.ts";
 import type { RenderContext } from "../render/renderer.ts";
+import type { InputRequest } from "./builtInputs.ts";
 import type { RenderedUnit } from "./renderings.ts";
 
 /** What a deployer reads and reports while it renders a unit. */
@@ -51,6 +53,8 @@ interface UnitWorkspaceInputs extends Pick<UnitWorkspace, "buildKustomization" |
   readonly context: RenderContext;
   /** The rendered ancestors of the unit, nearest first. */
   readonly ancestorUnits: readonly RenderedUnit[];
+  /** Renders the other units that generate or patch an object. */
+  renderProviders(request: InputRequest): Promise<readonly Rendering[]>;
   /** `parseObjects`, shared by the units of a run. */
   parse(file: string, text: string): readonly LocatedValue[];
 }
@@ -161,7 +165,17 @@ export function createUnitWorkspace(record: RenderRecord, inputs: UnitWorkspaceI
         (exactMatch) => exactMatch ?? findNearestObject([...candidateFiles], hasKindAndName),
       );
       // Ignore a candidate file that cannot be read or parsed: the unit that it belongs to reports the error.
-      return objectLookup.catch((error: unknown) => void toRenderProblem(error));
+      const written = await objectLookup.catch((error: unknown) => void toRenderProblem(error));
+      const builtObjects = (await inputs.renderProviders({ kind, name, written })).flatMap((rendering) => {
+        const builtObject = rendering.objects.find(({ value }) => matches(value));
+        if (builtObject === undefined) return [];
+        recordSourceTexts(builtObject, rendering, texts);
+        // An edit may make a patch set a field that it does not set yet.
+        for (const [file, text] of rendering.files)
+          if (kustomizationNames.includes(path.basename(file)) || files.index.isFragment(file)) texts.set(file, text);
+        return toLocatedValue(builtObject, rendering.files);
+      });
+      return builtObjects.length === 0 ? written : pickIfAllSameContent(builtObjects);
     },
     async resolveRemote(source, declaringField) {
       const resolution =

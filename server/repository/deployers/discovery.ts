@@ -12,7 +12,7 @@ import type { ReleaseRequest } from "./applyUnit.ts";
 export interface UnitDiscovery extends ApplyDeclarationReader {
   /** Whether a file of this name can change any unit below its folder, although none refers to it. */
   isSettingsFile?(name: string): boolean;
-  /** Whether an object in a text, which may be a template, could read a YAML file that is no manifest without naming it. */
+  /** Whether an object in a text, which may be a template, could read a file that is no manifest without naming it. */
   mayComeAcross?(text: string, repositoryRelativeName: string): boolean;
   /** Whether `render` takes this declaration. */
   canRender(declaration: ApplyDeclaration): boolean;
@@ -50,7 +50,7 @@ export interface UnitWorkspace {
   markGitSource(source: Omit<GitSource, "isIgnored">, lacksIgnored: boolean): void;
   /** The whole text of the file in which a value is written. */
   getFileText(locatedValue: LocatedValue): string;
-  /** Finds an object that the declaring one refers to: in the parent units' builds, else the nearest in the repository. */
+  /** Finds an object that the declaring one refers to: in the parent units' builds, else as another unit builds it or a file has it. */
   findObject(kind: string, name: string, namespace: string | undefined): Promise<LocatedValue | undefined>;
   /** Records that the deployer may get other files than those that are rendered, so that no render failure is certain. */
   markSourceUncertain(): void;

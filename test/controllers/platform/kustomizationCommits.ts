@@ -36,6 +36,7 @@ const splitDatabase = [
     printKustomization("db", "apps/base/db", "  targetNamespace: @id-shop\n  dependsOn: [{name: configs}]\n"),
   ),
 ];
+const variablesGenerator = "configMapGenerator:\n  - {name: claims, envs: [claims.env], options: {disableNameSuffixHash: true}}\n";
 const autoscaling = `apiVersion: kustomize.config.k8s.io/v1alpha1
 kind: Component
 resources: [autoscaler.yaml]
@@ -70,6 +71,29 @@ export const platformKustomizationSteps: readonly Step[] = toSteps(withOverlays,
   "variable-names-claim": {
     earlier: [replace(claim, "{name: uploads}", "\n  name: uploads-%{tier}")],
     edits: [replace(settings, "gold", "silver")],
+  },
+  "built-variable-names-claim": {
+    earlier: [
+      append("variables/kustomization.yaml", `${overlayHeader}namespace: @id-flux\nresources: [notes.yaml]\n${variablesGenerator}`),
+      append("variables/notes.yaml", printObject("v1", "ConfigMap", "name: notes")),
+      append("variables/claims.env", "claim=uploads\n"),
+      append(infrastructure, printKustomization("variables", "variables")),
+      replace(apps, "[{name: configs}]", "[{name: configs}, {name: variables}]"),
+      addSource("kind: ConfigMap, name: claims"),
+      replace(claim, "{name: uploads}", "\n  name: %{claim}"),
+    ],
+    edits: [replace("variables/claims.env", "uploads", "files")],
+  },
+  "transformer-file-names-claim": {
+    earlier: [
+      append(shop, "transformers: [naming.yaml]\n"),
+      append(
+        "apps/base/shop/naming.yaml",
+        printObject("builtin", "PatchTransformer", "name: naming", "path: name.json\ntarget: {kind: PersistentVolumeClaim}"),
+      ),
+      append("apps/base/shop/name.json", '[{"op": "replace", "path": "/metadata/name", "value": "orders"}]\n'),
+    ],
+    edits: [replace("apps/base/shop/name.json", "orders", "sales")],
   },
   "variable-with-dash": { edits: [append(settings, "  log-level: debug\n")] },
   "autoscaling-component": {

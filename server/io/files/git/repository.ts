@@ -15,12 +15,12 @@ const maxBytes = 1024 * 1024;
 
 /**
  * Creates a function that finds a file's repository. Results are cached, so create a new finder when the disk changes. `allowedRoots` are
- * the folders to which an untrusted workspace is confined. `listFiles` lists the YAML and JSON files below a folder.
+ * the folders to which an untrusted workspace is confined. `listFiles` lists the files below a folder that match a glob.
  */
 export function createRepositoryFinder(
   repositoryRoots: readonly string[],
   allowedRoots: readonly string[] | undefined,
-  listFiles: (folder: string) => Promise<readonly string[]>,
+  listFiles: (folder: string, glob: string) => Promise<readonly string[]>,
 ): (file: string) => Promise<RepositoryOnDisk> {
   const roots = new Set(repositoryRoots);
   const existenceByPath = new Map<string, Promise<boolean>>();
@@ -32,7 +32,11 @@ export function createRepositoryFinder(
    * workspace folder.
    */
   async function openRepository(repositoryRoot: string, baseFolders: readonly string[]): Promise<RepositoryOnDisk> {
-    let files: Promise<readonly string[]> | undefined;
+    const namesByGlob = new Map<string, Promise<readonly string[]>>();
+    const listNames = (glob: string): Promise<readonly string[]> =>
+      getOrCompute(namesByGlob, glob, async () =>
+        (await listFiles(repositoryRoot, glob)).map((file) => toSlashes(path.relative(repositoryRoot, file))),
+      );
     return {
       top: repositoryRoot,
       remoteUrls: await readRemotes(repositoryRoot, allowedRoots),
@@ -44,10 +48,8 @@ export function createRepositoryFinder(
         for (const candidate of candidatePaths) if (candidatePaths.length === 1 || (await exists(candidate))) return candidate;
         return candidatePaths[0];
       },
-      listFiles: () =>
-        (files ??= listFiles(repositoryRoot).then((absolutePaths) =>
-          absolutePaths.map((file) => toSlashes(path.relative(repositoryRoot, file))),
-        )),
+      listFiles: () => listNames("**/*.{yaml,yml,json}"),
+      listAllFiles: () => listNames("**/*"),
       readText: (file) => readTextWithin(file, repositoryRoot).catch(() => undefined),
     };
   }

@@ -14,6 +14,8 @@ export interface ApplyDeclarationReader {
    * that generates such objects.
    */
   needsBuild?(text: string): boolean;
+  /** Whether a file makes the deployer read other files, which no declaration names. */
+  readsOtherFiles?(text: string, file: string): boolean;
   /** Extracts the deployer's own settings that affect rendering, if the text contains any. */
   readSettings?(text: string): readonly DeployerSetting[];
   /** Returns the applies that an object declares; empty for other tools' objects. Never runs a program or fetches anything. */
@@ -36,6 +38,8 @@ export interface DeclaredApply {
   readonly sources: readonly DeclaredSource[];
   /** The objects that supply Helm values or the version for this apply, such as "ConfigMap web". */
   readonly references?: readonly string[];
+  /** Further paths that it may read, relative to the repository and as they are written: with templates, variables and wildcards. */
+  readonly pathPatterns?: readonly string[];
   /** What the deployer changes in the manifests before it applies them. */
   readonly changes: "nothing" | "namespace" | "fields";
   /** The deployer may substitute `${…}` variables in the files that it applies. */
@@ -84,6 +88,8 @@ export interface Repository {
   exists(file: string): Promise<boolean>;
   /** Lists the repository's YAML and JSON files, relative to its root. */
   listFiles(): Promise<readonly string[]>;
+  /** Like `listFiles`, for files of any name. */
+  listAllFiles(): Promise<readonly string[]>;
   /** Reads a file's text; undefined if the file is unreadable or resolves to a path outside the repository. */
   readText(file: string): Promise<string | undefined>;
   /** Finds deployer objects of a kind, unrendered, ordered by proximity to the given file. */

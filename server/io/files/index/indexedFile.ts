@@ -17,6 +17,7 @@ export interface IndexedFile {
   readonly objectKindsAndNames: readonly string[];
   readonly needsBuild: boolean;
   readonly settings: readonly DeployerSetting[];
+  readonly readsOtherFiles?: boolean;
   /** Set if the file has too much text about deployers to parse. Nothing of it is indexed then. */
   readonly isTooLarge?: true;
 }
@@ -42,6 +43,7 @@ const configMapOrSecretPattern = /^kind:[ \t]*["']?(ConfigMap|Secret)\b/m;
 const maxParsedLength = 2 * 1024 * 1024;
 
 export function indexFile(text: string, file: string, readers: readonly ApplyDeclarationReader[]): IndexedFile | undefined {
+  if (file.endsWith(".jsonnet")) return { ...emptyIndexedFile, readsOtherFiles: true };
   const sumParsedLengths = (): number => listDeployerDocuments(text, file, readers).reduce((sum, { text }) => sum + text.length, 0);
   if (text.length > maxParsedLength && sumParsedLengths() > maxParsedLength) return { ...emptyIndexedFile, isTooLarge: true };
   const objects = findIndexedObjects(text, file, readers);
@@ -53,8 +55,9 @@ export function indexFile(text: string, file: string, readers: readonly ApplyDec
   const needsBuild = readers.some((reader) => reader.needsBuild?.(text));
   // Reading settings parses every document that mentions one, so large files are left out.
   const settings = text.length > maxParsedLength ? [] : readers.flatMap((reader) => reader.readSettings?.(text) ?? []);
-  if (names.length > 0 || needsBuild || settings.length > 0)
-    return { objects, objectKindsAndNames: names.map(copyText), needsBuild, settings };
+  const readsOtherFiles = readers.some((reader) => reader.readsOtherFiles?.(text, file));
+  if (names.length > 0 || needsBuild || settings.length > 0 || readsOtherFiles)
+    return { objects, objectKindsAndNames: names.map(copyText), needsBuild, settings, readsOtherFiles };
   return ["Chart.yaml", ...kustomizationNames].includes(path.basename(file)) ? emptyIndexedFile : undefined;
 }
 

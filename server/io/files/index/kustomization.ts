@@ -44,6 +44,12 @@ export interface KustomizationIndex {
   isUnlistedBesideKustomization(file: string): boolean;
   /** Lists the values of `namespace` in the kustomizations that include a file. */
   listImposedNamespaces(file: string): readonly string[];
+  /** Lists the kustomizations that may read files which the index does not list, such as those that a plugin's configuration names. */
+  listOpenKustomizations(): readonly string[];
+  /** Lists the paths of the generators, transformers and validators of the kustomization in a folder. */
+  listPluginConfigs(folder: string): readonly string[];
+  /** Whether a kustomization that includes the file may change more of its objects than their metadata and images. */
+  mayBePatched(file: string): boolean;
   /** Whether a kustomization has been found in the folder. */
   existsIn(folder: string): boolean;
 }
@@ -63,6 +69,9 @@ interface ParsedKustomization extends KustomizationSummary {
   readonly references: readonly KustomizationUsage[];
   /** The paths below its folder that list entries in comments name. */
   readonly disabledPaths: readonly string[];
+  readonly pluginConfigs: readonly string[];
+  readonly isOpen: boolean;
+  readonly hasPatches: boolean;
 }
 
 const maxAncestorFolders = 12;
@@ -158,6 +167,9 @@ export function createKustomizationIndex(
       );
     },
     listImposedNamespaces: (file) => listIncludingFolders(file).flatMap((folder) => kustomizationsByFolder.get(folder)?.namespace ?? []),
+    listOpenKustomizations: () => [...kustomizations.all()].flatMap(([file, { parsedContent }]) => (parsedContent?.isOpen ? file : [])),
+    listPluginConfigs: (folder) => kustomizationsByFolder.get(folder)?.pluginConfigs ?? [],
+    mayBePatched: (file) => listIncludingFolders(file).some((folder) => kustomizationsByFolder.get(folder)?.hasPatches),
     existsIn: (folder) => kustomizationsByFolder.has(folder),
   };
 }
@@ -189,6 +201,15 @@ const nonResourcePathFields: readonly string[] = [
   "validators",
 ];
 
+const pluginFields: readonly string[] = ["generators", "transformers", "validators"];
+/** The fields whose files are all in the index, or that name none. A kustomization with any other is open. */
+const closedFields: ReadonlySet<string> = new Set([
+  ...["apiVersion", "kind", "metadata", "resources", "bases", "sortOptions", "buildMetadata", "namespace", "namePrefix", "nameSuffix"],
+  ...["labels", "commonLabels", "commonAnnotations", "images", "imageTags", "replicas", "vars", "helmCharts", "helmGlobals"],
+  ...["configMapGenerator", "secretGenerator", "generatorOptions"],
+  ...nonResourcePathFields.filter((name) => !pluginFields.includes(name)),
+]);
+
 /** The working tree and its base have mostly the same kustomizations, and the folders of one repository often do too. */
 const documentsByText = new LRUCache<string, readonly Value[]>({ maxSize: maxBytes, sizeCalculation: (_, text) => text.length || 1 });
 
@@ -201,6 +222,9 @@ function parseKustomization(text: string, file: string): ParsedKustomization | u
   return {
     references,
     disabledPaths: listDisabledPaths(text, path.dirname(file)),
+    pluginConfigs: pluginFields.flatMap((name) => listPathEntries(kustomization.get(name))).map((name) => path.resolve(file, "..", name)),
+    isOpen: [...kustomization].some(([name, value]) => !closedFields.has(name) && isSet(value)),
+    hasPatches: nonResourcePathFields.some((name) => listAt(kustomization, name).length > 0),
     modifiesResources,
     resources: references.flatMap((reference) => (reference.isResource ? reference.path : [])),
     namespace: stringAt(kustomization, "namespace") || undefined,
@@ -225,7 +249,7 @@ function listReferences(kustomization: Value, file: string, modifiesResources: b
   const generators = ["configMapGenerator", "secretGenerator"].flatMap((name) => listAt(kustomization, name));
   // A generator's source is either "key=path" or just the path.
   const generatorFiles = generators
-    .flatMap((entry) => listEntries(["files", "envs"], entry))
+    .flatMap((entry) => [...listEntries(["files", "envs"], entry), ...listPathEntries([valueAt(entry, "env") ?? null])])
     .map((source) => source.replace(/^[^=]*=/, ""));
   return [
     ...toReferences(listEntries(["resources", "bases"]), modifiesResources, true),

@@ -28,6 +28,10 @@ export interface RepositoryIndex extends Omit<KustomizationIndex, "refresh"> {
   getScanCount(): number;
   /** Lists all declarations as written in the workspace's files, including those in patches. */
   listUnrenderedDeclarations(): readonly ApplyDeclaration[];
+  /** Lists the written declarations, and those added with `setBuilt`. */
+  listDeclarations(): readonly ApplyDeclaration[];
+  /** Lists the files that make a deployer read other files, which no declaration names: Jsonnet, and some templates and overrides. */
+  listFilesReadingOthers(): readonly string[];
   /** Lists all deployer objects in the workspace's files, including those that declare no apply. */
   listUnrenderedObjects(): readonly (IndexedObject & { readonly file: string })[];
   findDeclaredIn(file: string): readonly ApplyDeclaration[];
@@ -171,7 +175,7 @@ export function createRepositoryIndex({
     ...kustomizations,
     async refresh(roots, allowedRoots, changedFiles) {
       const hasChanged = await parsedFiles.refreshByGlobs(
-        { globs: ["**/*.{yaml,yml,gotmpl}"], roots, allowedRoots },
+        { globs: ["**/*.{yaml,yml,gotmpl,jsonnet}"], roots, allowedRoots },
         maxFiles,
         changedFiles,
       );
@@ -183,9 +187,9 @@ export function createRepositoryIndex({
       const filesKey = [...roots, ...filesWithObjects].join();
       if (!hasChanged && writtenDeclarations !== undefined && !hasListedFiles && indexedFilesKey === filesKey) return false;
       [indexedFilesKey, hasListedFiles] = [filesKey, false];
-      findRepository = createRepositoryFinder(roots, allowedRoots, async (folder) => {
+      findRepository = createRepositoryFinder(roots, allowedRoots, async (folder, glob) => {
         hasListedFiles = true;
-        const files = await findMatchingFiles({ globs: ["**/*.{yaml,yml,json}"], roots: [folder], allowedRoots }, onUnread);
+        const files = await findMatchingFiles({ globs: [glob], roots: [folder], allowedRoots }, onUnread);
         // A deployer's patterns match only what is in Git. In an untrusted workspace git is not run.
         return allowedRoots === undefined ? omitIgnored(files, folder, createIgnoreLookup({ roots, env: process.env })) : files;
       });
@@ -206,6 +210,9 @@ export function createRepositoryIndex({
     getScanCount: () => searchCount,
     hasCompletedFirstScan: () => writtenDeclarations !== undefined,
     listUnrenderedDeclarations: () => writtenDeclarations ?? [],
+    listDeclarations: () => [...(writtenDeclarations ?? []), ...[...renderedDeclarationsByFile.values()].flat()],
+    listFilesReadingOthers: () =>
+      [...parsedFiles.all()].flatMap(([file, { parsedContent }]) => (parsedContent?.readsOtherFiles ? file : [])),
     listUnrenderedObjects: () =>
       [...parsedFiles.all()].flatMap(([file, { parsedContent }]) =>
         parsedContent?.objects.length && !holdsSavedLiveObjects(file) ? parsedContent.objects.map((object) => ({ ...object, file })) : [],

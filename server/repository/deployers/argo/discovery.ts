@@ -13,6 +13,7 @@ import { fieldAt, hasNonZeroValue, isKind } from "../locatedFields.ts";
 import { mayBeThisRepository } from "../sourceFolders.ts";
 import { isApplicationSet } from "./cascade.ts";
 import { findPathRefusal } from "./invalidSpec.ts";
+import { listApplicationPatterns, listSetPatterns } from "./pathPatterns.ts";
 import { getProjectName } from "./project.ts";
 import { expandApplicationSet } from "./sets/applicationSet.ts";
 import { locateRejection } from "./sets/setRejection.ts";
@@ -29,6 +30,7 @@ export const applicationDiscovery: UnitDiscovery = {
     /path["']?: ?["']?\/spec\/(?:source|generators|template\/spec\/source)/.test(text) ||
     / apiVersion: argoproj\.io|\b(?:name|chart)"?: ?["']?(?:[\w-]{1,63}\/)?argocd-apps\b/.test(text),
   readSettings: readBuildSettings,
+  readsOtherFiles: (_text, file) => path.basename(file).startsWith(".argocd-source"),
   mayComeAcross: mayMatchFile,
   canRender: ({ tool }) => tool === "argo",
 
@@ -47,7 +49,8 @@ export const applicationDiscovery: UnitDiscovery = {
       reason: `ApplicationSet ${name} ${gap}`,
       nextStep: "Connect to the cluster that runs Argo CD, so that its Applications are used",
     };
-    return [...declarations, { tool: "argo", name, value, sources: [], changes: "nothing", renderBlocker: notCheckedReason }];
+    const pathPatterns = listSetPatterns(value, repository);
+    return [...declarations, { tool: "argo", name, value, sources: [], pathPatterns, changes: "nothing", renderBlocker: notCheckedReason }];
   },
 
   async render({ value, deployer, name }, object, workspace) {
@@ -82,6 +85,7 @@ async function declareApplication(application: Value, repository: Repository, ap
       name,
       value: application,
       sources: declaredSources,
+      pathPatterns: listApplicationPatterns(application, repository),
       changes: changeScope,
       deployer: {
         tool: "argo",

@@ -26,7 +26,7 @@ export const kustomizationDiscovery: UnitDiscovery = {
     /path["']?: ?["']?\/spec\/(?:path|components)\b/.test(text) || (/ apiVersion: kustomize\.toolkit/.test(text) && / {6}path:/.test(text)),
   isSettingsFile: (name) => name === ".sourceignore",
   // Without a kustomization, Flux takes every YAML file below its folder for a manifest.
-  mayComeAcross: mentionsFlux,
+  mayComeAcross: (text, name) => /\.ya?ml$/.test(name) && mentionsFlux(text),
   canRender: ({ value }) => isKustomization(value),
 
   async readDeclaredApplies(value, _file, repository) {

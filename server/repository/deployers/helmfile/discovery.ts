@@ -15,6 +15,8 @@ export const helmfileDiscovery: UnitDiscovery = {
     (/^(?:releases|helmfiles):/m.test(text) ? hasHelmfileName(file) || /\schart:/.test(text) : hasOnlyBases(text, file)) &&
     !/^kind:/m.test(text),
   readSettings: (text) => listBaseNames(text).map((value) => ({ name: baseSettingName, value })),
+  readsOtherFiles: (text, file) =>
+    file.endsWith(".gotmpl") && /\b(?:readFile|readDir|readDirEntries|isFile|isDir|exec|envExec)\b/.test(text),
   isSettingsFile: (name) => name.startsWith("helmfile") && name.endsWith(".lock"),
   canRender: ({ tool }) => tool === "helmfile",
 

@@ -6,6 +6,7 @@ import type { Step } from "../draft.ts";
 import { claimSwitchSteps, orderSteps } from "../raceSteps.ts";
 import { adviceChanges, adviceSetups } from "./adviceSteps.ts";
 import { holdChanges, holdSetups } from "./holdSteps.ts";
+import { inputSteps } from "./inputSteps.ts";
 import { layoutChanges, layoutSetups } from "./layoutSteps.ts";
 import { optionChanges, optionSetups } from "./optionSteps.ts";
 import { settleChanges, settleSetups } from "./settleSteps.ts";
@@ -49,4 +50,5 @@ export const argoSteps: readonly Step[] = [
   ...layoutChanges,
   ...claimSwitchSteps,
   ...orderSteps,
+  ...inputSteps,
 ];

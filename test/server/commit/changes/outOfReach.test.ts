@@ -21,7 +21,12 @@ const applicationWith = (source: string): Tree => ({
 });
 
 async function review(tree: Tree, change: Tree, flags = "--changed-since HEAD", link?: string) {
-  const { root, write, commit } = repositoryWith({ "web/settings.yaml": configMap("settings"), "web/notes.md": "old\n", ...tree });
+  const { root, write, commit } = repositoryWith({
+    "web/settings.yaml": configMap("settings"),
+    "web/notes.md": "old\n",
+    "notes/web/.status.yaml": "state: open\n",
+    ...tree,
+  });
   if (link !== undefined) {
     symlinkSync("notes.md", path.join(root, link));
     commit();
@@ -50,6 +55,13 @@ spec:
         path: '{{ "{{path}}" }}'
 `,
 });
+const generatorWithValues = (name: string): Tree => {
+  const tree = generatorWith("directories:\n- path: apps/*");
+  return {
+    ...tree,
+    "boot/templates/set.yaml": `${tree["boot/templates/set.yaml"]}        helm:\n          valueFiles:\n            - '${name}'\n`,
+  };
+};
 const workflow = ".github/workflows/ci.yml";
 
 test.for<[string, Tree, Tree]>([
@@ -58,7 +70,9 @@ test.for<[string, Tree, Tree]>([
   ["a document that a script mentions", { "web/script.yaml": configMap("script", "{run: cat notes.md}") }, notes],
   ["a hidden file of another tool", applicationWith(""), status],
   ["a hidden file beside the folders of a generator", generatorWith("directories:\n- path: apps/*\n- path: 'teams/*/apps'"), status],
-  ["a README in the folder of a plugin", applicationWith("plugin: {name: make}"), { "web/README.md": "# Web\n" }],
+  ["a README outside the folder of a plugin", applicationWith("plugin: {name: make}"), { "README.md": "# Fleet\n" }],
+  ["a hidden file that no templated name fits", generatorWithValues("/envs/{{ .env }}/values.yaml"), status],
+  ["a README beside a templated name", generatorWithValues("/envs/{{ .file }}"), { "README.md": "# Fleet\n" }],
 ])("%s needs no comparison", async ([, tree, change]) => {
   expect(await review(tree, change)).toMatchObject({ isCompared: false, code: 0, stderr: expect.stringContaining("affect 0 apply units") });
 });
@@ -71,6 +85,11 @@ test.for<[string, Tree, Tree]>([
   ["a document in a chart", { "web/Chart.yaml": "apiVersion: v2\nname: web\nversion: 1.0.0\n" }, notes],
   ["a file parameter", applicationWith("helm: {fileParameters: [{name: notes, path: notes.md}]}"), notes],
   ["a document in the folder of a plugin", applicationWith("plugin: {name: make}"), notes],
+  ["a README in the folder of a plugin", applicationWith("plugin: {name: make}"), { "web/README.md": "# Web\n" }],
+  ["a hidden file whose name a template puts together", generatorWithValues("/notes/web/.{{ .name }}.yaml"), status],
+  ["a document whose name a template puts together", applicationWith("helm: {fileParameters: [{name: a, path: '{{ .a }}.md'}]}"), notes],
+  ["a document that Jsonnet imports", { "main.jsonnet": "importstr 'web/notes.md'" }, notes],
+  ["a README that is all of a new folder", generatorWith("directories:\n- path: apps/*"), { "apps/new/README.md": "# New\n" }],
   ["a hidden manifest", {}, { "web/.settings.yaml": configMap("hidden") }],
   ["a hidden file of overrides", applicationWith(""), { "web/.argocd-source.yaml": "kustomize: {namePrefix: a-}\n" }],
   ["a hidden values file", applicationWith("helm: {valueFiles: [../notes/web/.status.yaml]}"), status],

@@ -83,6 +83,7 @@ const renaming = { name: "staging-{{path.basename}}", liveName: "{{path.basename
 
 test.each<[string, Case, string[]]>([
   ["all folders exist", { files: { "apps/one/a.yaml": account, "apps/two/a.yaml": account } }, []],
+  ["the folder has no YAML", { files: { "apps/one/a.yaml": account, "apps/two/main.jsonnet": "{}" } }, []],
   ["the only folder left has a new name", { files: { "apps/three/a.yaml": account } }, ["two-data", "one", "two"]],
   ["the only definition of the set renames them all", renaming, ["two-data", "one", "two"]],
   ["its claim is a hook", { isClaimHook: true }, ["two-data", "two"]],
@@ -100,7 +101,6 @@ test.each<[string, Case]>([
     "no name is live, and another file has the set too",
     { ...renaming, files: { "apps/one/a.yaml": account, "prod/set.yaml": JSON.stringify(createSet("{{path.basename}}", {})) } },
   ],
-  ["the folder has no YAML", { files: { "apps/one/a.yaml": account, "apps/two/main.jsonnet": "{}" } }],
 ])("is a gap where %s", async (_, given) => {
   expect(await check(given)).toMatchObject({ deleted: [], gaps: [expect.stringContaining("Application argocd/two")] });
 });
@@ -109,6 +109,6 @@ test("a git generator that matches nothing may delete them all", async () => {
   expect(await check({ files: {} })).toEqual({
     deleted: ["two-data", "one", "two"],
     gaps: [expect.stringContaining("Application argocd/two")],
-    messages: expect.arrayContaining([expect.stringMatching(/may delete PersistentVolumeClaim .*matches no YAML or JSON file/)]),
+    messages: expect.arrayContaining([expect.stringMatching(/may delete PersistentVolumeClaim .*matches nothing/)]),
   });
 });

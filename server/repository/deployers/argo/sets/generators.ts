@@ -4,7 +4,7 @@
  */
 
 import path from "node:path";
-import { collectReachable } from "../../../../../shared/fieldpath/collections.ts";
+import { collectReachable, memoize } from "../../../../../shared/fieldpath/collections.ts";
 import { printJson } from "../../../../../shared/fieldpath/json.ts";
 import {
   fromPlainJson,
@@ -180,16 +180,18 @@ async function generateFromGit(
       : isDirectoryGenerator
         ? parsePathGlob(pattern.replace(/\*+/g, "*"))
         : parseSlashMatchingGlob(pattern);
-    return { glob, excludes: valueAt(entry, "exclude") === true };
+    return { glob, isDataFile: /\.(?:ya?ml|json)$/.test(pattern), excludes: valueAt(entry, "exclude") === true };
   });
-  const files = await repository.listFiles();
-  budget.remaining -= files.length * patterns.length * 10;
+  const needsAllFiles = isDirectoryGenerator || patterns.some(({ isDataFile }) => !isDataFile);
+  const files = await (needsAllFiles ? repository.listAllFiles() : repository.listFiles());
+  const candidates = isDirectoryGenerator ? listNonHiddenFolders(files) : files;
+  budget.remaining -= candidates.length * patterns.length * 10;
   if (budget.remaining < 0 || patterns.some(({ glob }) => glob === undefined)) return unknownParameterSets;
-  const matchedPaths = (isDirectoryGenerator ? listNonHiddenFolders(files) : files).filter((name) => {
+  const matchedPaths = candidates.filter((name) => {
     const matchingPatterns = patterns.filter(({ glob }) => glob?.test(name));
     return matchingPatterns.length > 0 && !matchingPatterns.some(({ excludes }) => excludes);
   });
-  // No match makes the result unknown rather than empty: only YAML and JSON files are indexed, and `repoURL` may name another repository.
+  // No match makes the result unknown rather than empty, since `repoURL` may name another repository.
   if (
     matchedPaths.length === 0 &&
     !files.some((name) => patterns.some(({ glob }) => glob?.test(isDirectoryGenerator ? path.posix.dirname(name) : name)))
@@ -218,10 +220,10 @@ async function generateFromGit(
 }
 
 /** Lists all folders that contain the given files, except hidden ones, which Argo CD skips. */
-function listNonHiddenFolders(files: readonly string[]): readonly string[] {
+const listNonHiddenFolders = memoize((files: readonly string[]): readonly string[] => {
   const folders = collectReachable(files.map(path.posix.dirname), (folder) => [path.posix.dirname(folder)]);
   return [...folders].filter((folder) => !/(?:^|\/)\./.test(folder)).sort();
-}
+});
 
 function buildPathParameters(folder: string, filename: string | undefined, usesGoTemplate: boolean): Value {
   const [segments, basename] = [folder.split("/"), path.posix.basename(folder)];

@@ -1,10 +1,9 @@
 /** The Applications that an ApplicationSet owns and no longer generates. Counterpart in Go: `deleteInCluster` of its controller. */
 
-import path from "node:path";
 import { equalValues } from "../../../../../shared/fieldpath/compare.ts";
-import { isList, isMap, listAt, stringAt, type Value, valueAt } from "../../../../../shared/fieldpath/value.ts";
+import { stringAt, type Value, valueAt } from "../../../../../shared/fieldpath/value.ts";
 import type { PrunePolicy } from "../../../../../shared/ownership/applyPolicy.ts";
-import { listFolder, type Repository } from "../../../../io/files/public.ts";
+import type { Repository } from "../../../../io/files/public.ts";
 import { dropZeroValues } from "../../locatedFields.ts";
 import type { UngeneratedObjects } from "../../unitGeneration.ts";
 import { findNoDeleteSyncPolicy } from "../cascade.ts";
@@ -42,7 +41,7 @@ export async function findNoLongerGeneratedApps(
     return {
       certainlyDropped: [],
       possible: hasEmptyGenerator ? unmatchedApplications : [],
-      doubt: "Its git generator matches no YAML or JSON file here",
+      doubt: "Its git generator matches nothing here",
     };
   if ([...generatedNames].some((name) => /\{\{|\$\{/.test(name))) {
     // The generated names depend on the cluster, so compare the Applications by their sources instead.
@@ -57,39 +56,7 @@ export async function findNoLongerGeneratedApps(
   const mayBeForOtherCluster = !isUnchanged && !isDeployedHere && !(liveSet && isOnlyDefinition(applicationSet, liveSet, repository));
   if (mayBeForOtherCluster && generatedNames.size > 0 && unmatchedApplications.length === ownedApplications.length)
     return { certainlyDropped: [], possible: unmatchedApplications };
-  const possible: Value[] = [];
-  if (hasDirectoryGenerator(valueAt(applicationSet, "spec", "generators")))
-    for (const application of unmatchedApplications)
-      if (await hasUnindexedSourceFolder(application, repository)) possible.push(application);
-  return { certainlyDropped: unmatchedApplications.filter((application) => !possible.includes(application)), possible };
-}
-
-function hasDirectoryGenerator(generators: Value | undefined): boolean {
-  if (!isMap(generators) && !isList(generators)) return false;
-  return listAt(generators, "git", "directories").length > 0 || [...generators.values()].some(hasDirectoryGenerator);
-}
-
-/**
- * Whether an Application's source folder has files, but no indexed ones. Our directory generator sees only YAML and JSON files, so it
- * misses a folder of, say, Jsonnet.
- */
-async function hasUnindexedSourceFolder(application: Value, repository: Repository): Promise<boolean> {
-  for (const sourcePath of listSources(application).flatMap((source) => stringAt(source, "path") ?? [])) {
-    const [folder, prefix] = [await repository.resolvePath(sourcePath), path.posix.join("/", sourcePath, "/").slice(1)];
-    if (folder === undefined || !(await repository.exists(folder)) || (await isEmptyFolder(folder))) continue;
-    if (!(await repository.listFiles()).some((file) => file.startsWith(prefix))) return true;
-  }
-  return false;
-}
-
-const maxEmptyDepth = 8;
-
-/** Deleting a folder's last file leaves the folder in the working tree, but not in Git. */
-async function isEmptyFolder(folder: string, depth = 0): Promise<boolean> {
-  const entries = depth > maxEmptyDepth ? undefined : await listFolder(folder).catch(() => undefined);
-  if (entries === undefined || entries.some((entry) => !entry.isDirectory())) return false;
-  for (const { name } of entries) if (!(await isEmptyFolder(path.join(folder, name), depth + 1))) return false;
-  return true;
+  return { certainlyDropped: unmatchedApplications, possible: [] };
 }
 
 /** Whether the repository has no other set of this name, and the live one deploys to the same place. */

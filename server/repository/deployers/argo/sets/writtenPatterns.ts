@@ -1,9 +1,12 @@
 /**
- * Tells from a text alone, which may be a template, whether Argo CD could come across a file without being given its name: by a pattern of
- * values files, or by one of a Git generator. It errs towards yes.
+ * Tells from a text alone, which may be a template, whether Argo CD could come across a file without being given its name: by a pattern or
+ * a template of values files, or by a pattern of a Git generator. It errs towards yes.
  */
 
 const listKeyPattern = /^([ \t-]{0,99})["']?(?:directories|files)["']?:(.*)/;
+const helmListKeyPattern = /^([^#]{0,999}?)["']?\b(?:valueFiles|fileParameters)["']?:(.*)/;
+const parameterListKeyPattern = /^([^#]{0,999}?)["']?\bfileParameters["']?:(.*)/;
+const controlActionPattern = /^\{\{-? ?(?:if|else|end|range|with)\b[^{}]*\}\}$/;
 /** Such a key in the middle of a line belongs to a flow mapping, whose end is not looked for. */
 const flowListKeyPattern = /[{,] ?["']?(?:directories|files)["']?:/;
 const pathValuePattern = /\bpath["']?: {0,9}["']?([^\s"',}]*)/g;
@@ -12,17 +15,47 @@ const valuesGlobPattern = /[*?\]][\w.-]{0,99}\.ya?ml|\/\*{1,2}["']?[ \t]{0,9}(?:
 
 /** `name` is the file's path in the repository. */
 export function mayMatchFile(text: string, name: string): boolean {
+  const isYaml = /\.ya?ml$/.test(name);
+  const helmLists = /valueFiles|fileParameters/.test(text) ? listLists(text, isYaml ? helmListKeyPattern : parameterListKeyPattern) : [];
+  if (helmLists.flat().some((line) => mayAssembleName(line, name))) return true;
+  if (!isYaml) return false;
   if (text.includes("valueFiles") && text.split("\n").some(hasValuesGlob)) return true;
   if (!text.includes("generators")) return false;
-  return flowListKeyPattern.test(text) || listGeneratorLists(text).some((lines) => mayListMatch(lines, name));
+  return flowListKeyPattern.test(text) || listLists(text, listKeyPattern).some((lines) => mayListMatch(lines, name));
 }
 
 function hasValuesGlob(line: string): boolean {
   return /^[ \t]*-|valueFiles/.test(line) && valuesGlobPattern.test(line.replace(pathValuePattern, ""));
 }
 
-/** Returns the lines of each `directories` and `files` list, without comments. */
-function listGeneratorLists(text: string): readonly (readonly string[])[] {
+/** Whether an entry with a template or a variable may give the file's name, judged by how the entry's own name begins and ends. */
+function mayAssembleName(line: string, name: string): boolean {
+  if (controlActionPattern.test(line.trimEnd())) return false;
+  const fileName = name.slice(name.lastIndexOf("/") + 1);
+  return line.split(",").some((entry) => {
+    const start = entry.search(/\{\{|\$\{|\$[A-Z]/);
+    if (start < 0) return false;
+    const rest = entry.slice(start);
+    const beginning = rest.includes("/")
+      ? ""
+      : (entry
+          .slice(0, start)
+          .split(/[^\w.-]/)
+          .at(-1) ?? "");
+    const afterTemplate = rest.includes("}")
+      ? (rest
+          .split(/\}\}?(?=[\w./-])/)
+          .slice(1)
+          .at(-1) ?? "")
+      : "";
+    const [fixedEnd = ""] = /[{$]/.test(afterTemplate) ? [] : afterTemplate.split(/[^\w./-]/, 1);
+    const ending = fixedEnd.slice(fixedEnd.lastIndexOf("/") + 1);
+    return fileName.startsWith(beginning) && fileName.endsWith(ending);
+  });
+}
+
+/** Returns the lines of each list that has such a key, without comments. */
+function listLists(text: string, keyPattern: RegExp): readonly (readonly string[])[] {
   const lists: string[][] = [];
   let keyIndent: number | undefined;
   for (const line of text.split("\n")) {
@@ -34,7 +67,7 @@ function listGeneratorLists(text: string): readonly (readonly string[])[] {
       lists.at(-1)?.push(content);
       continue;
     }
-    const [, beforeKey, afterKey = ""] = listKeyPattern.exec(line) ?? [];
+    const [, beforeKey, afterKey = ""] = keyPattern.exec(line) ?? [];
     keyIndent = beforeKey?.length;
     if (keyIndent !== undefined) lists.push([afterKey]);
   }

@@ -139,7 +139,7 @@ async function resolveLocalPath(name: string, folder: string, repository: Reposi
   return name.startsWith("/") ? ((await repository.resolvePath(name)) ?? "") : path.join(folder, name);
 }
 
-async function expandGlob(pattern: string, { top, listFiles }: Repository): Promise<readonly string[] | undefined> {
+async function expandGlob(pattern: string, { top, listAllFiles }: Repository): Promise<readonly string[] | undefined> {
   const glob = parsePathGlob(toSlashes(path.relative(top, pattern)));
-  return glob && (await listFiles()).filter(glob.test).map((name) => path.join(top, name));
+  return glob && (await listAllFiles()).filter(glob.test).map((name) => path.join(top, name));
 }

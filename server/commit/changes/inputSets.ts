@@ -1,0 +1,65 @@
+/**
+ * Says whether a unit's set of inputs is complete. Invariant: a unit is unaffected only if it is, and its builds agree, or if no file
+ * changes within its reach.
+ */
+import { memoize } from "../../../shared/fieldpath/collections.ts";
+import type { ApplyDeclaration } from "../../io/files/public.ts";
+import type { ApplyUnit } from "../../repository/deployers/public.ts";
+import type { BuiltUnit } from "../selection/unitTree.ts";
+import { createFileClosure, hasChangedInput, type LoadTexts, type Sides } from "./changedInputs.ts";
+import { createReachSearch, type OpenReader } from "./openReaders.ts";
+
+export interface InputSets {
+  /** The files through which a change may reach a unit, although no index says so. */
+  readonly readerFiles: readonly string[];
+  /** Whether a change lies within the reach of the unit's own declaration. */
+  isDeclarationReached(unit: ApplyUnit): boolean;
+  /** Lists the changed files that a unit may read although its builds do not show it. There are none if both sets are complete. */
+  listUnprovenChanges(after: BuiltUnit, before: BuiltUnit | undefined): Promise<readonly string[]>;
+}
+
+/** Whether the real tool reads no other files of the repository than this build has. */
+export function hasCompleteInputs({ selection, rendered }: BuiltUnit): boolean {
+  if (rendered === undefined) return selection.unit.source.kind === "files";
+  const { refusal, leftOut = [], objects } = rendered.rendering;
+  if (refusal !== undefined || leftOut.some(({ code }) => code === "plugin")) return false;
+  // An unknown value may be a values file whose name or content is a template.
+  return rendered.release === undefined || objects.every(({ unknownInputs = [] }) => unknownInputs.length === 0);
+}
+
+export async function openInputSets(sides: Sides, loadTexts: LoadTexts, documentation: ReadonlySet<string>): Promise<InputSets> {
+  const search = createReachSearch(sides.head, sides.revision, documentation);
+  const readers = await search.listReaders();
+  const fileReaders = readers.filter((reader) => reader.kind === "file");
+  const declarations = readers.flatMap((reader) => (reader.kind === "declaration" ? reader.declaration : []));
+  const declarationKeys = new Set(declarations.map(getDeclarationKey));
+  const getClosure = memoize(async ({ file }: Extract<OpenReader, { kind: "file" }>) => {
+    const closure = createFileClosure(sides, loadTexts);
+    await closure.add([file]);
+    return closure;
+  });
+
+  return {
+    readerFiles: [...fileReaders, ...declarations].map(({ file }) => file),
+    isDeclarationReached: ({ declaration }) => declaration !== undefined && declarationKeys.has(getDeclarationKey(declaration)),
+    async listUnprovenChanges(after, before) {
+      const { selection, rendered } = after;
+      if (selection.isUnused || rendered?.isPinned) return [];
+      const isComplete = hasCompleteInputs(after) && (before === undefined || hasCompleteInputs(before));
+      // A build may have read a file and still lack its objects, as for an encrypted one.
+      if (isComplete && rendered?.rendering.leftOut === undefined) return [];
+      const unit = rendered?.unit ?? selection.unit;
+      const changes = new Set(unit.declaration === undefined || isComplete ? [] : await search.listChanges(unit.declaration));
+      for (const reader of fileReaders) {
+        const files = reader.changesInReach.filter((file) => !isComplete || rendered?.rendering.files.has(file));
+        if (files.length > 0 && (await hasChangedInput(sides, await getClosure(reader), unit, unit)))
+          for (const file of files) changes.add(file);
+      }
+      return [...changes];
+    },
+  };
+}
+
+function getDeclarationKey({ file, objectKey, variant }: ApplyDeclaration): string {
+  return [file, objectKey, variant].join("\n");
+}
