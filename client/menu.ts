@@ -1,6 +1,6 @@
 /**
- * The status bar item's menu: errors, which tool applies the file, what the file is compared with, and further actions. The user picks
- * where each choice is saved, except for the kubeconfig context, which is stored on this machine.
+ * The status bar item's menu: errors, which tool applies the file, what it is compared with, and under More the other actions. The user
+ * picks where each choice is saved, except for the kubeconfig context, which is stored on this machine.
  */
 
 import path from "node:path";
@@ -46,7 +46,11 @@ export async function showMenu(host: FeatureHost, location: DocumentPositionPara
   const content = location !== undefined && host.isServerStarted() ? await host.request(statusMenuRequest, location) : null;
   if (content !== null && location !== undefined) return showFileMenu({ ...content, host, location });
   const connectRow = createCommandRow("Connect…", connectCommand, connectNote);
-  await pickAndRun("Field Ownership", [vscode.workspace.isTrusted ? connectRow : trustRow, ...listWorkspaceRows(host)]);
+  await pickAndRun("Field Ownership", [
+    vscode.workspace.isTrusted ? connectRow : trustRow,
+    ...firstWorkspaceRows,
+    createMoreRow("base branch, downloads, settings, log", listOtherWorkspaceRows(host)),
+  ]);
 }
 
 const connectNote = "shows what will be read and run before connecting";
@@ -99,16 +103,30 @@ async function showFileMenu(menu: OpenMenu): Promise<void> {
     overlay: overlayRow,
     release: onlyReleaseRow ?? chartRow,
   };
-  const rows = [
-    ...(errorRows.length === 0 ? [] : [createSeparator(menu.errorCount === 1 ? "1 error" : `${menu.errorCount} errors`), ...errorRows]),
+  const isReleaseUnread = menu.release?.isKnown === false;
+  const moreRows = [
     createSeparator("This file"),
-    ...[fetchRow, onlyReleaseRow, overlayRow, chartRow, applierRow, clusterRow, connectRow, lastReleaseRow].filter(
-      (row) => row !== undefined,
-    ),
-    createSeparator("Actions"),
     ...listActionRows(menu),
+    ...(lastReleaseRow === undefined || isReleaseUnread ? [] : [lastReleaseRow]),
     createSeparator("Workspace"),
-    ...listWorkspaceRows(host),
+    ...firstWorkspaceRows,
+    ...listOtherWorkspaceRows(host),
+  ];
+  const rows = [
+    ...foldErrorRows(errorRows, menu.errorCount),
+    ...[
+      vscode.workspace.isTrusted ? undefined : trustRow,
+      fetchRow,
+      onlyReleaseRow,
+      overlayRow,
+      chartRow,
+      applierRow,
+      clusterRow,
+      connectRow,
+    ].filter((row) => row !== undefined),
+    ...(lastReleaseRow !== undefined && isReleaseUnread ? [lastReleaseRow] : []),
+    createCommandRow("Preview apply", previewApplyCommand, "what would change in the cluster", { uri: location.uri }),
+    createMoreRow("other checks, the workspace, settings", moreRows),
   ];
   await pickAndRun(
     errorRows.length === 0 ? "Field Ownership" : "Field Ownership: apply will fail",
@@ -117,11 +135,21 @@ async function showFileMenu(menu: OpenMenu): Promise<void> {
   );
 }
 
+const maxErrorRows = 2;
+
+function foldErrorRows(errorRows: readonly QuickPickRow[], errorCount: number): readonly QuickPickRow[] {
+  if (errorRows.length === 0) return [];
+  const title = `${errorCount} errors`;
+  const allErrorsRow = { label: `$(error) All ${title}…`, run: () => pickAndRun(title, errorRows) };
+  return [...(errorRows.length > maxErrorRows ? [...errorRows.slice(0, maxErrorRows - 1), allErrorsRow] : errorRows), createSeparator("")];
+}
+
+function createMoreRow(description: string, rows: readonly QuickPickRow[]): QuickPickRow {
+  return { label: "More…", description, run: () => pickAndRun("Field Ownership: more", rows) };
+}
+
 function listActionRows({ location, canCheck, canMove, hasLive, ruleFile }: OpenMenu): readonly QuickPickRow[] {
-  const { isTrusted } = vscode.workspace;
   return [
-    ...(isTrusted ? [] : [trustRow]),
-    createCommandRow("Preview apply", previewApplyCommand, "what would change in the cluster", { uri: location.uri }),
     ...(canCheck ? [createCommandRow("Try a dry run", dryRunCommand, "the cluster's own answer; changes nothing", location)] : []),
     ...(hasLive ? [createCommandRow("Open the live object", openLiveObjectCommand, "with the manager of each field", location)] : []),
     ...(hasLive
@@ -141,18 +169,22 @@ function listActionRows({ location, canCheck, canMove, hasLive, ruleFile }: Open
   ];
 }
 
-/** Lists the commands that need no manifest. Most of them are not in the palette. */
-function listWorkspaceRows(host: FeatureHost): readonly QuickPickRow[] {
+/** The commands that need no manifest, and that people look for first. */
+const firstWorkspaceRows: readonly QuickPickRow[] = [
+  createCommandRow("Show changes", showChangesCommand, "what your branch will do"),
+  createCommandRow("Check workspace", "fieldOwnership.checkWorkspace", "all manifests, overlays and charts"),
+  createCommandRow("Explain an apply error", "fieldOwnership.explainError", "the one that you selected or copied"),
+  createCommandRow("Open the sample", "fieldOwnership.openSample", "needs no cluster"),
+];
+
+/** Lists the other commands that need no manifest. Most of them are not in the palette. */
+function listOtherWorkspaceRows(host: FeatureHost): readonly QuickPickRow[] {
   return [
-    createCommandRow("Show changes", showChangesCommand, "what your branch will do"),
     createCommandRow("Choose the base…", chooseBaseCommand, "the branch that your changes start from"),
-    createCommandRow("Check workspace", "fieldOwnership.checkWorkspace", "all manifests, overlays and charts"),
-    createCommandRow("Explain an apply error", "fieldOwnership.explainError", "the one that you selected or copied"),
     createCommandRow("Open a live object by name…", openByNameCommand, "such as deployment/web"),
     createCommandRow("Allow or revoke downloads…", allowFetchingCommand, "of remote charts and bases"),
     createCommandRow("Refresh", refreshCommand),
     ...(host.connections.list().length === 0 ? [] : [createCommandRow("Disconnect…", "fieldOwnership.disconnect")]),
-    createCommandRow("Open the sample", "fieldOwnership.openSample", "needs no cluster"),
     createCommandRow("Settings", "workbench.action.openSettings", "", "fieldOwnership"),
     createCommandRow("Show log", "fieldOwnership.showLog"),
   ];

@@ -81,9 +81,9 @@ export async function changesRows(bench: Bench, file: string, tagPattern: RegExp
   const readMegabytes = (): number => Number(/VmRSS:\s*(\d+)/.exec(readProcess("status"))?.[1]) / 1000;
   const readThreads = (name: string): string[] => readdirSync(`/proc/${pid}/task`).map((task) => readProcess(`task/${task}/${name}`));
   const readCpuMs = (): number => readThreads("schedstat").reduce((sum, text) => sum + Number.parseInt(text, 10), 0) / 1e6;
-  const getVerdict = async (): Promise<string> =>
-    (await client.connection.sendRequest<ChangesTree>(changesTreeRequest, {})).nodes[0]?.label ?? "";
-  const timeVerdict = (): Promise<number> => timeEdit(() => client.until(getVerdict, (verdict) => /\b1 to update/.test(verdict)));
+  const getTree = (): Promise<ChangesTree> => client.connection.sendRequest<ChangesTree>(changesTreeRequest, {});
+  const hasVerdict = ({ header, nodes }: ChangesTree): boolean => !header.includes("Checking…") && nodes[0]?.outcome === "update";
+  const timeVerdict = (): Promise<number> => timeEdit(() => client.until(getTree, hasVerdict));
 
   await setTimeout(readingMs);
   const [firstEditMs, editTimes, memory] = [await timeVerdict(), [] as number[], [] as number[]];

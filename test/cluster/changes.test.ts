@@ -16,10 +16,10 @@ test("a saved change fails once another manager takes its field, and is gone onc
   const { viewWith, getTree } = await editRepository(repository, {
     settings: { cluster: { connect: "auto", kubeconfig: cluster.kubeconfig } },
   });
-  expect(await viewWith("1 to update")).toMatch(/^since HEAD · admin\n/);
+  expect(await viewWith("update default/followed-changes")).toMatch(/^since HEAD · admin\n/);
 
   await applyNow(cluster, settings("warn"), "ops", true);
-  await viewWith("1 will fail");
+  await viewWith("fail default/followed-changes");
   expect((await getTree())?.harmCount).toBe(1);
 
   await applyNow(cluster, settings("debug"), "ci", true);

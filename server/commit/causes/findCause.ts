@@ -35,6 +35,8 @@ export interface Cause extends SourceLocation {
   readonly note?: string | undefined;
   /** Names what was removed next to the line. */
   readonly removed?: string | undefined;
+  /** Set if the cause is a deleted file, for which the line only stands in. */
+  readonly deletedFile?: string;
   readonly mayBeSecret?: boolean;
   readonly edit?: Edit;
 }
@@ -111,14 +113,14 @@ export async function createCauseFinder(
     if (edit !== undefined && isDeleted(edit.file) && run.unit.declaration !== undefined) {
       const { file, range } = run.unit.declaredAt;
       const note = `${toSlashes(path.relative(repositoryRoot ?? "", edit.file))} was deleted`;
-      return { file, range: locateSourcePath(file, texts.get(file) ?? "", range.start) ?? range, note, edit };
+      return { file, range: locateSourcePath(file, texts.get(file) ?? "", range.start) ?? range, note, edit, deletedFile: edit.file };
     }
     // What a renamed object takes along belongs with the finding at its new name.
     const removed = objectsById.get(getObjectId(object));
     const successor = removed?.removal?.successor;
     // Nothing lists a deleted template of a release without a deployer object, so the finding stays where it is.
     if (edit !== undefined && isDeleted(edit.file) && removed !== undefined && successor === undefined)
-      return { file: removed.file, range: removed.range, edit };
+      return { file: removed.file, range: removed.range, edit, deletedFile: edit.file };
     const renamed =
       successor && run.objects.find((one) => !one.removal && one.object.kind === successor.kind && one.object.name === successor.name);
     return renamed?.findings.find(({ code }) => code === removesObject.code);

@@ -56,7 +56,8 @@ export function createCauseLocator(
     for (const planned of [undefined, ...run.objects])
       for (const finding of (planned ?? run).findings.filter(losesData)) {
         const cause = hasCause(finding) ? findCause(finding, planned) : undefined;
-        remediesByFinding.set(finding, { ...(await findRemediesOf(run, finding, planned, cause)), removed: cause?.removed });
+        const remedies = await findRemediesOf(run, finding, planned, cause);
+        remediesByFinding.set(finding, { ...remedies, removed: cause?.removed, deletedFile: cause?.deletedFile });
       }
     return remediesByFinding;
   }

@@ -14,7 +14,7 @@ import type { RenderedUnit, Workspace } from "../../repository/catalog/public.ts
 import { type ApplyUnit, findDeployer, getToolProfile, type UnitDecision } from "../../repository/deployers/public.ts";
 import { type CertainFailure, hasFieldSetInFile, type RenderContext, type RenderedObject } from "../../repository/render/public.ts";
 import type { LastReleaseReader, ReleasePrefetcher } from "../../unit/liveState/public.ts";
-import { createSourceTexts, listFindings, planRenderProblems } from "../../unit/plan/public.ts";
+import { createSourceTexts, listFindings, locateSyntaxError, planRenderProblems } from "../../unit/plan/public.ts";
 import type {
   InputFileText,
   Plan,
@@ -179,12 +179,13 @@ function markSyntaxErrors(plan: Plan, inputs: readonly InputFileText[]): Plan {
   );
   const leftOut = plan.leftOut.map((document) => {
     const { file, range, broken } = document;
-    const { kind, problems } = parseDocument(appliedTextsByPath.get(file)?.slice(range.start, range.end) ?? "");
-    const [firstProblem] = problems;
-    if (kind !== "broken" || firstProblem === undefined) return document;
+    const parsed = parseDocument(appliedTextsByPath.get(file)?.slice(range.start, range.end) ?? "");
+    const [firstProblem] = parsed.problems;
+    const syntaxError = locateSyntaxError(parsed, range.start);
+    if (syntaxError === undefined || firstProblem === undefined) return document;
     const start = range.start + firstProblem.range.start;
     const reason = broken ? document.reason : `line ${plan.texts.positionAt(file, start).line + 1}: ${firstProblem.message}`;
-    return { ...document, broken: true, reason, range: { start, end: range.end } };
+    return { ...document, broken: true, reason, syntaxError, range: { start, end: range.end } };
   });
   return { ...plan, leftOut };
 }

@@ -7,12 +7,14 @@ import path from "node:path";
 import { splitDocuments } from "../../../shared/manifest/documents.ts";
 import { parseDocument } from "../../../shared/manifest/parseDocument.ts";
 import type { StatusBarState } from "../../../shared/messages.ts";
-import { removesObject } from "../../checks/rules/public.ts";
+import { buildFails, removesObject } from "../../checks/rules/public.ts";
 import type { WorkspaceOptions } from "../../commit/planner/public.ts";
 import { isWithin } from "../../io/files/public.ts";
-import type { FileFinding } from "../../unit/types/public.ts";
-import { checkingStatus, describeStandingStatus } from "../queries/changeStatus.ts";
+import { summarize } from "../../unit/plan/public.ts";
+import type { FileFinding, LocatedLens } from "../../unit/types/public.ts";
+import { checkingStatus, describeStandingStatus, markUnsaved } from "../queries/changeStatus.ts";
 import type { Session } from "../session/model.ts";
+import { omitEchoes } from "../store/echoes.ts";
 import type { StandingFinder } from "../store/model.ts";
 import { createPlanStore } from "../store/planStore.ts";
 import { findFileStanding, isKnownToCheck, isKnownToCommit, listPlansOfFile, listStandingCheckPlans } from "../store/standing.ts";
@@ -21,6 +23,8 @@ import { listChangePlans } from "../views/changes/filePlans.ts";
 import { addPlannedFixes } from "../views/changes/fixes.ts";
 import { groupByDocument, type LensesByDocument, listChangeLenses, listOutdatedLenses } from "../views/changes/lenses.ts";
 import { linkLossFixes } from "../views/changes/lossFixes.ts";
+import { applyObstacleToLenses, applyObstacleToStatus } from "../views/obstacles.ts";
+import { createPathShortener, shortenPaths } from "../views/shortPaths.ts";
 import type { LiveReads } from "./liveReads.ts";
 import { createChangeTracker } from "./tracker.ts";
 
@@ -35,6 +39,8 @@ interface FollowedFile {
   /** Set once it is known what applies the file. Until then its own verdict may be about another object. */
   isRead?: boolean;
   wasHeldBack?: boolean;
+  /** Set if its findings depend on which other files are open. */
+  hasEchoes?: boolean;
 }
 
 /** The time that a file's live objects get to themselves, before the base is read. */
@@ -54,6 +60,7 @@ export function withChanges(session: Session, getOptions: () => WorkspaceOptions
   function announce(uris: readonly string[]): void {
     for (const listener of listeners) listener(uris);
   }
+  const findOpenUri = (wanted: string): string | undefined => [...filesByUri].find(([, { file }]) => file === wanted)?.[0];
   const findOpenText = (wanted: string): string | undefined => [...filesByUri.values()].find(({ file }) => file === wanted)?.text;
   const store = createPlanStore({ session, changes: tracker, findOpenText });
   store.onChange(() => announce([...filesByUri.keys()]));
@@ -65,11 +72,34 @@ export function withChanges(session: Session, getOptions: () => WorkspaceOptions
     return (ownPlans) => findFileStanding(store.getSnapshot(), file, ownPlans);
   }
 
+  async function listOpenFindings(file: string): Promise<readonly FileFinding[]> {
+    const uri = findOpenUri(file);
+    return uri === undefined ? [] : session.getDiagnostics(uri);
+  }
+
+  function announceEchoes(): void {
+    const uris = [...filesByUri].flatMap(([uri, { hasEchoes }]) => (hasEchoes ? uri : []));
+    if (uris.length > 0) announce(uris);
+  }
+
+  /** Lists the findings that need no plan of the commit. */
+  async function listOwnFindings(uri: string, followed: FollowedFile | undefined): Promise<readonly FileFinding[]> {
+    const findings = await session.getDiagnostics(uri);
+    if (followed === undefined) return findings;
+    followed.hasEchoes = findings.some(({ homeFile }) => homeFile !== undefined);
+    const distinctFindings = await omitEchoes(findings, listOpenFindings);
+    // Typing must not wait for more than its own findings.
+    if (store.unsavedFiles.has(followed.file) || holdBack(followed) || findings.some(({ code }) => code === buildFails.code))
+      return distinctFindings;
+    const obstacle = await store.findSyntaxObstacle(uri, followed.file);
+    return obstacle?.kind === "syntax" ? [obstacle.finding, ...distinctFindings] : distinctFindings;
+  }
+
   async function getDiagnostics(uri: string): Promise<readonly FileFinding[]> {
     const followed = filesByUri.get(uri);
     const isChecked = followed !== undefined && isKnownToCheck(store.getSnapshot(), followed.file);
     const ownPlans = isChecked ? await session.getPlans(uri, { objectFindings: false }) : [];
-    const ownFindings = await session.getDiagnostics(uri);
+    const ownFindings = await listOwnFindings(uri, followed);
     const snapshot = store.getSnapshot();
     const [{ changes }, checkPlans] = [snapshot, listStandingCheckPlans(snapshot, ownPlans)];
     if (followed === undefined || (changes.comparisons.length + checkPlans.length === 0 && !changes.isOutdated)) return ownFindings;
@@ -90,13 +120,44 @@ export function withChanges(session: Session, getOptions: () => WorkspaceOptions
     const followed = filesByUri.get(uri);
     if (followed === undefined) return ownStatus;
     if (holdBack(followed)) return ownStatus && checkingStatus;
-    const { snapshot, ...standing } = await store.readFile(uri, followed.file);
-    if (standing.source !== "pending") {
-      followed.hadStatus = standing.plans.length > 0;
-      return describeStandingStatus(followed.file, standing, ownStatus, snapshot.changes);
-    }
+    const { file } = followed;
+    const { snapshot, ...standing } = await store.readFile(uri, file);
+    const isPending = standing.source === "pending";
+    if (!isPending) followed.hadStatus = standing.plans.length > 0;
+    const status = isPending
+      ? await describePendingStatus(uri, followed, ownStatus)
+      : describeStandingStatus(file, standing, ownStatus, snapshot.changes);
+    if (status === undefined || status === checkingStatus) return status;
+    const mayHaveObstacle = ["information", "unreachable", "notConnected", undefined].includes(ownStatus?.icon);
+    const obstacle =
+      (await store.findSyntaxObstacle(uri, file)) ?? (mayHaveObstacle ? await store.findPlanObstacle(uri, standing) : undefined);
+    const isDestructive = ["delete", "replace"].includes(summarize(standing.plans).outcome);
+    const shownStatus = applyObstacleToStatus({ ...status, text: shortenPaths(status.text) }, obstacle, isDestructive);
+    const isPartlyChecked = shownStatus.icon === "information" && !obstacle && standing.plans.some(({ objects }) => objects.length > 0);
+    const hasVerdict = isPartlyChecked || ["unchanged", "changes", "fails", "dataLoss"].includes(shownStatus.icon);
+    return hasVerdict ? markUnsaved(shownStatus, await store.listUnsavedInputs(uri, file, standing), file) : shownStatus;
+  }
+
+  async function describePendingStatus(
+    uri: string,
+    { hadStatus }: FollowedFile,
+    ownStatus: StatusBarState | undefined,
+  ): Promise<StatusBarState | undefined> {
     const failsByItself = ownStatus?.icon === "fails" && (await getDiagnostics(uri)).some(({ severity }) => severity === "error");
-    return failsByItself || (ownStatus === undefined && !followed.hadStatus) ? ownStatus : checkingStatus;
+    return failsByItself || (ownStatus === undefined && !hadStatus) ? ownStatus : checkingStatus;
+  }
+
+  async function listStandingLenses(uri: string): Promise<readonly LocatedLens[]> {
+    const ownLenses = await session.getLenses(uri);
+    const followed = filesByUri.get(uri);
+    if (followed === undefined) return ownLenses;
+    if (holdBack(followed)) return listOutdatedLenses(ownLenses, new Map(), followed.text);
+    const standing = await store.readFile(uri, followed.file);
+    if (standing.source === "pending") return listOutdatedLenses(ownLenses, followed.lenses ?? new Map(), followed.text);
+    const obstacle = (await store.findSyntaxObstacle(uri, followed.file)) ?? (await store.findPlanObstacle(uri, standing));
+    const lenses = applyObstacleToLenses(listChangeLenses(followed, standing, ownLenses), obstacle);
+    followed.lenses = groupByDocument(lenses, followed.text);
+    return lenses;
   }
 
   async function followFirstReads(uri: string, followed: FollowedFile): Promise<void> {
@@ -111,6 +172,8 @@ export function withChanges(session: Session, getOptions: () => WorkspaceOptions
     tracker.invalidate(cause);
     store.check.invalidate();
   }
+
+  session.onKubeconfigChange(() => invalidatePlans("cluster"));
 
   /** Passes a change on to the session, and then to the plans. */
   const andInvalidate =
@@ -140,15 +203,9 @@ export function withChanges(session: Session, getOptions: () => WorkspaceOptions
       return addPlannedFixes(ownFixes, (await store.readFile(uri, followed.file)).plans, followed, range);
     },
     async getLenses(uri) {
-      const ownLenses = await session.getLenses(uri);
-      const followed = filesByUri.get(uri);
-      if (followed === undefined) return ownLenses;
-      if (holdBack(followed)) return listOutdatedLenses(ownLenses, new Map(), followed.text);
-      const standing = await store.readFile(uri, followed.file);
-      if (standing.source === "pending") return listOutdatedLenses(ownLenses, followed.lenses ?? new Map(), followed.text);
-      const lenses = listChangeLenses(followed, standing, ownLenses);
-      followed.lenses = groupByDocument(lenses, followed.text);
-      return lenses;
+      const lenses = await listStandingLenses(uri);
+      const shorten = createPathShortener(lenses.map(({ title }) => title));
+      return lenses.map((lens) => ({ ...lens, title: shorten(lens.title) }));
     },
     open(source) {
       session.open(source);
@@ -159,6 +216,8 @@ export function withChanges(session: Session, getOptions: () => WorkspaceOptions
       void followFirstReads(uri, followed);
       // The editor may have restored an unsaved text.
       store.check.onOpen(file, text);
+      store.unsavedFiles.setText(file, text);
+      announceEchoes();
       tracker.invalidate("disk");
     },
     change(uri, text, version) {
@@ -169,9 +228,12 @@ export function withChanges(session: Session, getOptions: () => WorkspaceOptions
       editedText = text;
       store.check.onEdit(followed.file);
       tracker.invalidate("edit");
+      store.unsavedFiles.setText(followed.file, text);
     },
     save(uri) {
       session.save(uri);
+      const followed = filesByUri.get(uri);
+      if (followed !== undefined) store.unsavedFiles.onSave(followed.file);
       tracker.invalidate("disk");
     },
     close(uri) {
@@ -180,12 +242,15 @@ export function withChanges(session: Session, getOptions: () => WorkspaceOptions
       if (followed === undefined) return;
       filesByUri.delete(uri);
       store.check.onClose(followed.file);
+      store.unsavedFiles.onClose(followed.file);
+      announceEchoes();
       tracker.invalidate("disk");
     },
     filesChanged(changedPaths) {
       const files = changedPaths?.filter((file) => !file.split(path.sep).includes(".git"));
       if (files?.length !== 0) session.filesChanged(files);
       if (files !== undefined) store.check.onDiskChange(files);
+      store.unsavedFiles.onDiskChange(files);
       // Without paths, the cause is a download, and saved live objects need not be in Git.
       if (files?.some(session.holdsLiveObjects)) invalidatePlans("cluster");
       else tracker.invalidate(files === undefined ? "cluster" : "disk");

@@ -76,10 +76,7 @@ export function createLiveReads(now: () => number): LiveReads {
       const names = keys.slice(0, maxWatches).map(({ kind, name }) => `${kind} ${name}`);
       const reads = new Map([...readsByRequest].filter(([, { key }]) => names.includes(`${key.kind} ${key.name}`)).slice(0, maxWatches));
       for (const [request, stop] of stopsByRequest) if (!reads.has(request) && stopsByRequest.delete(request)) stop();
-      // The events pass through `observe`, which is below the plan's client.
-      const watcher = { onAnswer: () => undefined, onFreshnessChange: () => undefined, onEnded: () => undefined };
-      for (const [request, { cluster, target, key }] of reads)
-        if (!stopsByRequest.has(request)) stopsByRequest.set(request, cluster.watch(target, key, watcher));
+      for (const [request, read] of reads) if (!stopsByRequest.has(request)) stopsByRequest.set(request, watchRead(read));
     },
     expire() {
       const isExpired = now() - startedAt > maxAgeMs;
@@ -89,6 +86,24 @@ export function createLiveReads(now: () => number): LiveReads {
     onChange(nextListener) {
       listener = nextListener;
     },
+  };
+}
+
+/** Every answer passes through `observe`, which is below the plan's client. A watch that breaks is followed by a read, which shows an outage. */
+function watchRead({ cluster, target, key }: Read): () => void {
+  const controller = new AbortController();
+  let wasFresh = false;
+  const stop = cluster.watch(target, key, {
+    onAnswer: () => undefined,
+    onEnded: () => undefined,
+    onFreshnessChange(isFresh) {
+      if (wasFresh && !isFresh) void cluster.get(target, key, controller.signal);
+      wasFresh = isFresh;
+    },
+  });
+  return () => {
+    controller.abort();
+    stop();
   };
 }
 

@@ -29,10 +29,10 @@ import {
   toFileLocation,
 } from "../../unit/plan/public.ts";
 import { buildLiveObjectResponse } from "../../unit/queries/public.ts";
-import type { Changes } from "../background/model.ts";
 import { describeHarmfulChanges } from "../queries/changeStatus.ts";
 import type { Session } from "../session/model.ts";
 import type { UnitWithPlans } from "../store/model.ts";
+import type { PlanStore } from "../store/planStore.ts";
 import { listChangePlans } from "../views/changes/filePlans.ts";
 import { buildChangesTree } from "../views/changes/tree.ts";
 import { buildManagerTree } from "../views/managerTree.ts";
@@ -45,13 +45,12 @@ export function handleUnitViews(context: LspHandlerContext): void {
   const { connection, clientAbilities } = context;
 
   /** Makes the extension's views ask again, and sends the status of all changes. */
-  function announceChanges(changes: Changes): void {
-    const status = describeHarmfulChanges(changes);
+  function announceChanges(store: PlanStore): void {
+    const status = describeHarmfulChanges(store.getSnapshot().changes, store.unsavedFiles.list());
     notifyClient(context, statusNotification, { uri: changesStatusUri, ...(status && { status }) });
     notifyClient(context, liveObjectsStaleNotification, { uris: [] });
   }
-  if (clientAbilities.isOwnExtension)
-    context.enqueue(({ store }) => store?.onChange(() => context.enqueue(() => announceChanges(store.getSnapshot().changes))));
+  if (clientAbilities.isOwnExtension) context.enqueue(({ store }) => store?.onChange(() => context.enqueue(() => announceChanges(store))));
 
   async function planObject(session: Session, target: PreviewTarget): Promise<PreviewedObject | undefined> {
     context.subscribeToLiveChanges(target.uri);
@@ -72,7 +71,8 @@ export function handleUnitViews(context: LspHandlerContext): void {
 
   handleRequest(context, changesTreeRequest, null, async (session) => {
     const openFiles = [...context.documents.keys()].map((uri) => ({ uri, file: toFilePath(uri) ?? uri }));
-    return buildChangesTree(await getStore(session).readChanges(openFiles)) ?? null;
+    const store = getStore(session);
+    return buildChangesTree(await store.readChanges(openFiles), store.unsavedFiles.list()) ?? null;
   });
   handleRequest(context, applyUnitTreeRequest, [requestFailedNode], async (session, openFiles) => {
     const units = buildUnitTree(await listResults(session, openFiles));

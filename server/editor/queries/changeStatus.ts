@@ -1,12 +1,15 @@
 /** The status item by the plans of the commit. It counts what the user's changes cause, and the problems of the active file. */
+import path from "node:path";
 import type { StatusBarState } from "../../../shared/messages.ts";
-import { toSanitizedLine } from "../../../shared/ownership/words.ts";
+import { formatList, toSanitizedLine } from "../../../shared/ownership/words.ts";
 import { getUnitName, listFindings, prefixUnitName } from "../../unit/plan/public.ts";
 import type { Plan } from "../../unit/types/public.ts";
 import type { Changes } from "../background/model.ts";
 import type { FileStanding } from "../store/model.ts";
+import { listPlansOfFile } from "../store/standing.ts";
 import { listChangePlans } from "../views/changes/filePlans.ts";
 import { countBlockers, describeBlockers, describeOldProblems, isOldError, selectCausedByChanges } from "../views/changes/ownProblems.ts";
+import { shortenPaths } from "../views/shortPaths.ts";
 import { describePlanStatus, rankIcon } from "./statusItem.ts";
 
 export const checkingStatus: StatusBarState = { icon: "checking", text: "checking…", tooltip: "Finding out what your changes will do" };
@@ -27,9 +30,27 @@ export function describeStandingStatus(
 }
 
 /** The status of all changes if they fail or lose data, for the times when the active file does not say so. */
-export function describeHarmfulChanges(changes: Changes): StatusBarState | undefined {
-  const status = changes.isOutdated ? undefined : describeChangeStatus(listChangePlans(changes), changes);
-  return status?.icon === "fails" || status?.icon === "dataLoss" ? status : undefined;
+export function describeHarmfulChanges(changes: Changes, unsavedFiles: readonly string[]): StatusBarState | undefined {
+  const plans = listChangePlans(changes);
+  const status = changes.isOutdated ? undefined : describeChangeStatus(plans, changes);
+  if (status?.icon !== "fails" && status?.icon !== "dataLoss") return undefined;
+  const unsavedInputs = unsavedFiles.filter((file) => listPlansOfFile(plans, file).length > 0);
+  return markUnsaved({ ...status, text: shortenPaths(status.text) }, unsavedInputs);
+}
+
+/** What gets applied is on disk, so a verdict on other text says so and has no tick. */
+export function markUnsaved(status: StatusBarState, unsavedFiles: readonly string[], activeFile?: string): StatusBarState {
+  if (unsavedFiles.length === 0) return status;
+  const { icon, text, tooltip } = status;
+  const names = formatList(unsavedFiles.map((file) => path.basename(file)));
+  const isOnlyActiveFile = unsavedFiles.every((file) => file === activeFile);
+  const subject = unsavedFiles.length === 1 ? names : `${unsavedFiles.length} files`;
+  return {
+    ...status,
+    icon: icon === "unchanged" ? "information" : icon,
+    text: `${text} · ${isOnlyActiveFile ? "not saved" : toSanitizedLine(`${subject} not saved`)}`,
+    tooltip: `${tooltip}\n${toSanitizedLine(`This holds only once you save ${names}: an apply reads what is on disk`)}`,
+  };
 }
 
 function describeUnitStatus(plan: Plan, activeFile: string | undefined): StatusBarState {

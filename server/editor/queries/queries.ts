@@ -23,6 +23,7 @@ import { findHover } from "./hover.ts";
 import { listLenses } from "./lenses.ts";
 import { listLineOwners } from "./owners.ts";
 import { buildStatusMenu } from "./statusMenu.ts";
+import { findSyntaxError } from "./syntaxError.ts";
 import { describeFileStatus } from "./unitStatus.ts";
 
 export function createEditorQueries(context: QueryContext): Omit<EditorQueries, keyof ObjectQueries> {
@@ -40,6 +41,7 @@ export function createEditorQueries(context: QueryContext): Omit<EditorQueries, 
     getUnownedFields: (uri, removalOptions) => getUnownedFields(context, uri, removalOptions),
     hoverAt: (uri, offset, findStanding) => findHover(context, uri, offset, findStanding),
     getDiagnostics: (uri) => listDiagnostics(context, uri),
+    getSyntaxError: (uri) => withFile(uri, undefined, (file) => findSyntaxError(context, file)),
     async getRulesProblems(uri) {
       const file = openFiles.get(uri);
       return file?.role.kind === "rules" ? parsePathRules(file.text).problems : [];

@@ -113,7 +113,7 @@ function findObstacle(objects: readonly PlannedObject[], isMostUrgent: boolean):
   return isReading ? { icon: "information", text: "reading the live object" } : undefined;
 }
 
-function describeClusterFailure(object: PlannedObject): string | undefined {
+export function describeClusterFailure(object: PlannedObject): string | undefined {
   const [{ live }, context] = [object, getPlaceName(object)];
   switch (live?.state === "live" ? live.stale?.state : live?.state) {
     case "unreachable":

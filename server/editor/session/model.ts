@@ -24,7 +24,7 @@ import type {
   UnownedFieldRemoval,
 } from "../../unit/types/public.ts";
 import type { ChangesQueries } from "../background/model.ts";
-import type { StandingFinder } from "../store/model.ts";
+import type { FileSyntaxError, StandingFinder } from "../store/model.ts";
 import type { PlanStore } from "../store/planStore.ts";
 
 /** The editor's session: it takes changes, and answers questions about open files. */
@@ -38,6 +38,8 @@ export interface Session extends SessionHost, EditorQueries {
 /** Answers questions about open files, always for the latest text. Without `findStanding`, a file's own plans stand. */
 export interface EditorQueries extends ObjectQueries {
   getDiagnostics(uri: string): Promise<readonly FileFinding[]>;
+  /** Finds the first document that looks like a manifest and does not parse. */
+  getSyntaxError(uri: string): Promise<FileSyntaxError | undefined>;
   /** Returns the hover at an offset. Waits at most 250 ms for a live object that has not been read yet. */
   hoverAt(uri: string, offset: number, findStanding?: StandingFinder): Promise<LocatedHover | undefined>;
   /** The field managers of the lines in a range, at most one entry per line. */

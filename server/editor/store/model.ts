@@ -1,5 +1,6 @@
 /** The types of the store from which every surface of the editor reads its plans. */
-import type { Plan } from "../../unit/types/public.ts";
+import type { Range } from "../../../shared/manifest/model.ts";
+import type { Plan, UnitFinding } from "../../unit/types/public.ts";
 import type { Changes } from "../background/model.ts";
 
 /** The plans that know the whole commit, at one moment. Immutable: whatever changes them makes a snapshot with a higher version. */
@@ -29,6 +30,21 @@ export interface FileStanding {
   readonly source: "own" | "commit" | "pending";
   /** Empty if no plan of the commit has anything to say about the file. With `own`, they have the same answer as the file's own. */
   readonly plans: readonly Plan[];
+}
+
+/** Why an open file has no verdict now. A syntax error is `halfTyped` until the file is saved. */
+export type Obstacle =
+  | ({ readonly kind: "syntax" } & FileSyntaxError)
+  | { readonly kind: "halfTyped"; readonly line: number }
+  | { readonly kind: "notConnected"; readonly context: string }
+  | { readonly kind: "unreachable"; readonly reason: string }
+  | { readonly kind: "build"; readonly reason: string };
+
+export interface FileSyntaxError {
+  readonly finding: UnitFinding;
+  /** Counts from 0. */
+  readonly line: number;
+  readonly documentRange: Range;
 }
 
 /** Decides what stands for an open file, given its own plans. */

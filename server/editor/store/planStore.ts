@@ -3,11 +3,12 @@
 import { getOrCompute } from "../../../shared/fieldpath/collections.ts";
 import type { PreviewTarget } from "../../../shared/protocol/preview.ts";
 import { readTextFile } from "../../io/files/public.ts";
-import { getViewObjectId } from "../../unit/plan/public.ts";
+import { getViewObjectId, summarize } from "../../unit/plan/public.ts";
 import type { ObjectQueries, Plan, PlanOptions, SessionHost } from "../../unit/types/public.ts";
 import type { Changes, ChangesQueries } from "../background/model.ts";
 import { selectFilePlans } from "../views/changes/filePlans.ts";
-import type { FileStanding, PlanSnapshot, PlanWithOrigin, UnitWithPlans } from "./model.ts";
+import type { FileStanding, FileSyntaxError, Obstacle, PlanSnapshot, PlanWithOrigin, UnitWithPlans } from "./model.ts";
+import { findPlanObstacle, reportSyntaxErrors } from "./obstacles.ts";
 import {
   addOwnFailures,
   addsFailureToChanges,
@@ -18,16 +19,25 @@ import {
   isCheckCurrent,
   isKnownToCommit,
   isOfChanges,
+  listInputFiles,
 } from "./standing.ts";
 import { listUnitResults } from "./unitResults.ts";
+import { createUnsavedFiles, type UnsavedFiles } from "./unsavedFiles.ts";
 import { createWorkspaceCheck, type WorkspaceCheck } from "./workspaceCheck.ts";
 
 export interface PlanStore {
   readonly check: WorkspaceCheck;
+  readonly unsavedFiles: UnsavedFiles;
   /** Returns the latest snapshot without waiting. */
   getSnapshot(): PlanSnapshot;
   /** Decides what stands for an open file. The snapshot is taken last, so it is not older than the file's own plans. */
   readFile(uri: string, file: string): Promise<FileStanding & { readonly snapshot: PlanSnapshot }>;
+  /** Finds why an open file's text has no verdict, whatever its plans say. */
+  findSyntaxObstacle(uri: string, file: string): Promise<Obstacle | undefined>;
+  /** Finds why the plans that stand for an open file are no verdict on the cluster. */
+  findPlanObstacle(uri: string, standing: FileStanding): Promise<Obstacle | undefined>;
+  /** Lists the unsaved files on which an open file's verdict rests. */
+  listUnsavedInputs(uri: string, file: string, standing: FileStanding): Promise<readonly string[]>;
   /** Returns the plan of the user's changes, with the failures that only these open files know of. */
   readChanges(openFiles: readonly { readonly uri: string; readonly file: string }[]): Promise<Changes>;
   /** Lists the results for the units of Check Workspace and of these open files. */
@@ -35,7 +45,7 @@ export interface PlanStore {
   /** Returns the plans that stand for a target, with the details that the request asks for. */
   planTarget(request: DetailsRequest): Promise<readonly Plan[]>;
   readText(file: string): Promise<string>;
-  /** Calls the listener when plans of the commit have become outdated or current. */
+  /** Calls the listener when plans of the commit have become outdated or current, and when a file has become saved or unsaved. */
   onChange(listener: () => void): void;
 }
 
@@ -51,7 +61,9 @@ export interface DetailsRequest {
 }
 
 interface StoreSources {
-  readonly session: Pick<ObjectQueries & SessionHost, "getPlans" | "createService">;
+  readonly session: Pick<ObjectQueries & SessionHost, "getPlans" | "createService"> & {
+    getSyntaxError(uri: string): Promise<FileSyntaxError | undefined>;
+  };
   readonly changes?: ChangesQueries;
   findOpenText(file: string): string | undefined;
 }
@@ -74,8 +86,24 @@ export function createPlanStore({ session, changes, findOpenText }: StoreSources
   /** The details go when the plan that they belong to is replaced. */
   const detailsByPlan = new WeakMap<Plan, Map<string, Plan>>();
 
+  /** The tracker's plan, and the same with its syntax errors as failures. */
+  let shown: { readonly planned: Changes; readonly changes: Changes } | undefined;
+  const unsavedFiles = createUnsavedFiles(() => {
+    shown = undefined;
+    announce();
+  });
+
+  function getChanges(): Changes {
+    const planned = changes?.get() ?? noChanges;
+    if (shown?.planned === planned) return shown.changes;
+    const comparisons = planned.comparisons.map((comparison) => reportSyntaxErrors(comparison, unsavedFiles.has));
+    const isSame = comparisons.every((comparison, index) => comparison === planned.comparisons[index]);
+    shown = { planned, changes: isSame ? planned : { ...planned, comparisons } };
+    return shown.changes;
+  }
+
   function getSnapshot(): PlanSnapshot {
-    const current = { changes: changes?.get() ?? noChanges, check: check.get() };
+    const current = { changes: getChanges(), check: check.get() };
     if (current.changes !== latest.changes || current.check !== latest.check) latest = { ...current, version: latest.version + 1 };
     return latest;
   }
@@ -123,6 +151,7 @@ export function createPlanStore({ session, changes, findOpenText }: StoreSources
 
   return {
     check,
+    unsavedFiles,
     getSnapshot,
     readText,
     onChange: (listener) => void listeners.push(listener),
@@ -131,6 +160,22 @@ export function createPlanStore({ session, changes, findOpenText }: StoreSources
       const ownPlans = needsOwnPlans ? await session.getPlans(uri, { objectFindings: false }) : [];
       const snapshot = getSnapshot();
       return { ...findFileStanding(snapshot, file, ownPlans), snapshot };
+    },
+    async findSyntaxObstacle(uri, file) {
+      const error = await session.getSyntaxError(uri);
+      if (error === undefined || !unsavedFiles.has(file)) return error && { kind: "syntax", ...error };
+      // Without a plan of the changes, nothing waits for a pause in typing. Only an all-clear is then taken back.
+      const keepsLastAnswer =
+        getSnapshot().changes.comparisons.length === 0 &&
+        summarize(await session.getPlans(uri, { objectFindings: false })).outcome !== "notChecked";
+      return keepsLastAnswer ? undefined : { kind: "halfTyped", line: error.line };
+    },
+    findPlanObstacle: async (uri, { plans }) => findPlanObstacle(await session.getPlans(uri, { objectFindings: false }), plans),
+    async listUnsavedInputs(uri, file, { plans }) {
+      const files = unsavedFiles.list();
+      if (files.every((other) => other === file)) return files;
+      const inputs = listInputFiles(getSnapshot(), [...plans, ...(await session.getPlans(uri, { objectFindings: false }))]);
+      return files.filter((other) => other === file || inputs.has(other));
     },
     async readChanges(openFiles) {
       const failingPlans: Plan[] = [];

@@ -8,6 +8,7 @@
  */
 
 import { getOrCompute, groupByEachKey, memoize } from "../../../shared/fieldpath/collections.ts";
+import { listUnitAndAncestors } from "../../repository/catalog/public.ts";
 import { getObjectId } from "../../repository/deployers/public.ts";
 import { isForOtherCluster, listFindings, losesData, summarize } from "../../unit/plan/public.ts";
 import type { Plan, PlannedObject } from "../../unit/types/public.ts";
@@ -110,6 +111,18 @@ export function findFileStanding(snapshot: PlanSnapshot, file: string, ownPlans:
     source: commitPlans.every((plan) => findOwn(plan) !== undefined) ? "own" : "commit",
     plans: [...commitPlans.filter((plan) => !isReplaced(plan)), ...failingOwnPlans],
   };
+}
+
+/** Lists the files on which the verdict of a file's plans rests. A plain manifest is applied by itself, and rests on no other. */
+export function listInputFiles({ changes }: PlanSnapshot, plans: readonly Plan[]): ReadonlySet<string> {
+  const hasOtherUnits = plans.some(({ objects }) => objects.some(({ handover, fate }) => handover !== undefined || fate !== undefined));
+  return new Set(
+    [...plans, ...(hasOtherUnits ? listChangePlans(changes) : [])].flatMap(({ unit, texts }) =>
+      unit.source.kind === "files" && unit.deployer === undefined
+        ? []
+        : [...texts.files, ...listUnitAndAncestors(unit).map(({ declaredAt }) => declaredAt.file)],
+    ),
+  );
 }
 
 /** Whether the other units decide what becomes of an object. Otherwise an open file may know more, such as a release that the user had read. */

@@ -10,8 +10,10 @@ import {
   foldProblems,
   getViewFindingId,
   isForOtherCluster,
+  listFindings,
   listFindingsForEditor,
   listOccurrences,
+  losesData,
   toUri,
 } from "../../unit/plan/public.ts";
 import type { FileFinding, Plan, PlanFinding } from "../../unit/types/public.ts";
@@ -83,6 +85,9 @@ function isDecidedByCommit(own: FileFinding, plans: readonly Plan[]): boolean {
     if (isForOtherCluster(plan)) return true;
     const planned = plan.objects.find(({ object }) => getObjectId(object) === objectId);
     if (planned === undefined) return own.code === removesObject.code && plan.gaps.length === 0;
+    // The commit has the same deletion, and reports it at its cause or at the object's successor.
+    if (own.code === removesObject.code && planned.removal !== undefined && (!losesData(own) || listFindings([plan]).some(losesData)))
+      return true;
     return own.severity !== "information" && own.severity !== "hint" && decidesObject(plan, planned);
   };
   return unitPlans.length > 0 && unitPlans.every(isOverruledBy);

@@ -15,10 +15,20 @@ import {
 } from "../../unit/plan/public.ts";
 import type { Gap, Plan, PlannedObject } from "../../unit/types/public.ts";
 import type { UnitWithPlans } from "../store/model.ts";
+import { createPathShortener } from "./shortPaths.ts";
 
 export function buildUnitTree(results: readonly UnitWithPlans[]): readonly OwnershipTreeNode[] {
   const unitNodes = results.map(buildUnitNode).filter(({ children = [] }) => children.length > 0);
-  return sortNodesByUrgency(unitNodes.sort((a, b) => a.label.localeCompare(b.label)));
+  return sortNodesByUrgency(shortenLabels(unitNodes.sort((a, b) => a.label.localeCompare(b.label))));
+}
+
+/** A narrow view cuts off the end of a path, which is what names an overlay. */
+export function shortenLabels(unitNodes: readonly OwnershipTreeNode[]): readonly OwnershipTreeNode[] {
+  const shorten = createPathShortener(unitNodes.map(({ label }) => label));
+  return unitNodes.map((node) => {
+    const label = shorten(node.label);
+    return label === node.label ? node : { ...node, label, tooltip: `${node.label}: ${node.description}` };
+  });
 }
 
 function buildUnitNode({ unit, sourcedPlans }: UnitWithPlans): OwnershipTreeNode {

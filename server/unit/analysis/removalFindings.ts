@@ -157,7 +157,11 @@ export function createRemovalFindings(
       removal.successor === undefined
         ? removal.file === file.path || mayBeRemovedByEditIn(file, removal)
         : removal.successor.file !== file.path && mayBeRemovedByEditIn(file, removal);
-    return getRemovals(appliedFile).flatMap((removal) => (belongsInFile(removal) ? (createRemovalFinding(file, removal) ?? []) : []));
+    return getRemovals(appliedFile).flatMap((removal) => {
+      const finding = belongsInFile(removal) ? createRemovalFinding(file, removal) : undefined;
+      const homeFile = removal.successor?.file ?? removal.file;
+      return finding === undefined || homeFile === file.path ? (finding ?? []) : { ...finding, homeFile };
+    });
   }
 
   return {

@@ -64,7 +64,7 @@ export function pairFindingsWithSources(analysis: FileAnalyzer, build: UnitBuild
         ...relatedLines.map((note) => toLocatedNote(build, note)),
       ];
       const sourceFinding = { ...finding, ...locatedFinding, range: clipToFirstLine(file.text, range), related: notes };
-      return { renderedFinding: finding, sourceFinding };
+      return { renderedFinding: finding, sourceFinding: path === file.path ? sourceFinding : { ...sourceFinding, homeFile: path } };
     });
   });
 }

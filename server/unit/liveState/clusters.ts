@@ -24,7 +24,7 @@ export interface ClusterAccess {
   /** Lists the contexts that a file could be compared with. They come from the user's own kubeconfig, never from the workspace's. */
   listContexts(target: ClusterTarget): Promise<readonly string[]>;
   /** Calls `onChange` when a target resolves differently than when it was queried. Returns an unsubscribe function. */
-  watchKubeconfigChanges(targets: () => readonly ClusterTarget[], onChange: () => void): () => void;
+  watchKubeconfigChanges(onChange: () => void): () => void;
   connect(identities: readonly string[]): void;
 }
 
@@ -55,6 +55,7 @@ export function createClusterAccess({ cluster, connected }: SessionOptions, getC
       const client = await loadAllowed();
       if (client === undefined) return { problem: connectOffMessage };
       const description = client.describe(target);
+      targetChanges.recordResolvedTarget(target, description);
       if ("problem" in description) return description;
       const { context, server, identity, allowed } = consent.describeConnection(target, description);
       const { chosenBy } = target;
@@ -74,12 +75,12 @@ export function createClusterAccess({ cluster, connected }: SessionOptions, getC
     async listContexts({ kubeconfig, chosenBy }) {
       return (await loadAllowed())?.listContexts(chosenBy?.of === "kubeconfig" ? undefined : kubeconfig) ?? [];
     },
-    watchKubeconfigChanges(targets, onChange) {
+    watchKubeconfigChanges(onChange) {
       const poll = async (): Promise<void> => {
         const cluster = await clusterPromise;
         if (cluster === undefined) return;
-        const distinctTargets = new Map(targets().map((target) => [getTargetId(target), target])).values();
-        if ([...distinctTargets].filter((target) => targetChanges.hasChanged(target, cluster.describe(target))).length > 0) onChange();
+        if (targetChanges.listTargets().filter((target) => targetChanges.hasChanged(target, cluster.describe(target))).length > 0)
+          onChange();
       };
       const timer = setInterval(() => void poll().catch(() => undefined), kubeconfigPollMs);
       return () => clearInterval(timer);
@@ -117,6 +118,8 @@ function truncate(text: string): string {
 interface KubeconfigChangeDetector {
   /** Records how a target resolved when it was queried. */
   recordResolvedTarget(target: ClusterTarget, description: TargetDescription): void;
+  /** Lists the targets that were queried, also those of files that are not open. */
+  listTargets(): readonly ClusterTarget[];
   /** Whether a target now resolves differently. A change must be seen twice, since the kubeconfig may be half written. */
   hasChanged(target: ClusterTarget, description: TargetDescription): boolean;
 }
@@ -124,8 +127,11 @@ interface KubeconfigChangeDetector {
 export function createKubeconfigChangeDetector(): KubeconfigChangeDetector {
   const queriedByTarget = new Map<string, string>();
   const lastPolledByTarget = new Map<string, string>();
+  const targetsById = new Map<string, ClusterTarget>();
   return {
+    listTargets: () => [...targetsById.values()],
     recordResolvedTarget(target, description) {
+      targetsById.set(getTargetId(target), target);
       // Keep the first description, because objects that were read with it may still be displayed.
       if (!queriedByTarget.has(getTargetId(target))) queriedByTarget.set(getTargetId(target), JSON.stringify(description));
     },
@@ -137,6 +143,7 @@ export function createKubeconfigChangeDetector(): KubeconfigChangeDetector {
       lastPolledByTarget.set(id, currentJson);
       if (queriedJson === undefined || queriedJson === currentJson || !isSeenTwice) return false;
       queriedByTarget.delete(id);
+      targetsById.delete(id);
       return true;
     },
   };

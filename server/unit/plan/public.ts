@@ -43,6 +43,7 @@ export {
   summarize,
   willUnitFail,
 } from "./summary.ts";
+export { createSyntaxFinding, locateSyntaxError } from "./syntaxErrors.ts";
 export { toPlan } from "./toPlan.ts";
 export { getReferentId, satisfies } from "./unitLinks.ts";
 export {

@@ -70,9 +70,11 @@ export function createUnitSession(options: SessionOptions): UnitSession {
     return options.openService(getServiceOptions(sources));
   }
 
-  const stopWatchingClusters = sources.keepsFresh
-    ? clusters.watchKubeconfigChanges(() => openFiles.listAll().map(({ target }) => target), refresher.resetClusterData)
-    : undefined;
+  const kubeconfigListeners = [refresher.resetClusterData];
+  function announceKubeconfigChange(): void {
+    for (const listener of kubeconfigListeners) listener();
+  }
+  const stopWatchingClusters = sources.keepsFresh ? clusters.watchKubeconfigChanges(announceKubeconfigChange) : undefined;
   disk.configure({ liveGlobs: options.settings["live.files"], trusted: options.trusted });
   refresher.scan();
 
@@ -105,6 +107,7 @@ export function createUnitSession(options: SessionOptions): UnitSession {
     holdsLiveObjects: (file) => disk.getRole(file).kind === "savedLive",
     pauseReleaseSearches: inventories.pauseSearches,
     onRefresh: changeEvents.listen,
+    onKubeconfigChange: (listener) => void kubeconfigListeners.push(listener),
     dispose() {
       inventories.clear();
       refresher.cancelRender();

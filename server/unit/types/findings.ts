@@ -53,6 +53,8 @@ interface InPlan extends Finding, SourceLocation {
 }
 
 interface InOpenFile extends Finding {
+  /** Set if the finding belongs in another file, and is shown here because that may be closed. */
+  readonly homeFile?: string;
   readonly related: readonly RelatedLocation[];
 }
 

@@ -59,7 +59,12 @@ export interface Plan {
   /** The gaps whose cause or kinds the user has accepted. They are not in `gaps`, and do not prevent an all-clear. */
   readonly outOfScope: readonly Gap[];
   /** Input YAML documents that the apply does not send. `broken` is true if the document's text is invalid. */
-  readonly leftOut: readonly (SourceLocation & { readonly reason: string; readonly broken: boolean; readonly isNoObject?: boolean })[];
+  readonly leftOut: readonly (SourceLocation & {
+    readonly reason: string;
+    readonly broken: boolean;
+    readonly isNoObject?: boolean;
+    readonly syntaxError?: LocatedSyntaxError;
+  })[];
   /** Settings and entries of `.field-ownership.yaml` that have no effect. */
   readonly warnings: readonly string[];
   /** Assumptions made while rendering, such as the version that a version range resolved to. */
@@ -98,6 +103,11 @@ export interface PredictedUnit extends Plan {
   readonly links?: UnitLinks;
   /** Set if the objects were predicted for one deployer. `liveSpec` is the spec that its object has in the cluster. */
   readonly deployment?: { readonly settings: RuleSettings; readonly liveSpec: Value | undefined };
+}
+
+/** Why a document does not parse. `range` is the text of the line. */
+export interface LocatedSyntaxError extends Pick<SourceLocation, "range"> {
+  readonly message: string;
 }
 
 /** An object that a change edits or removes, while the apply leaves the live one alone. */

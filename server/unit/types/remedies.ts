@@ -21,6 +21,8 @@ export interface LossRemedies {
   readonly keep: KeepRemedy | undefined;
   /** What the causing edit removed, if it is a removal: "claim.yaml", "an entry" or "a document". */
   readonly removed?: string | undefined;
+  /** The path of the deleted file that causes the loss, if no line refers to it. */
+  readonly deletedFile?: string | undefined;
 }
 
 /** Keeps the data of all objects that one finding loses. */

@@ -160,6 +160,8 @@ export interface SessionHost {
   waitForLiveReads(uri: string): Promise<void>;
   /** Calls the listener when results for files change without an edit. Returns an unsubscribe function. */
   onRefresh(listener: (uris: readonly string[]) => void): () => void;
+  /** Calls the listener when the kubeconfig leads to another context or cluster than the one that was asked. */
+  onKubeconfigChange(listener: () => void): void;
   dispose(): void;
 }
 
@@ -217,6 +219,8 @@ export interface LocatedLens {
   readonly object?: ObjectKey;
   /** Set if the lens says that the apply fails. */
   readonly isFailure?: true;
+  /** Set if the lens says that the user's changes delete or replace an object, or lose data. */
+  readonly isDestructive?: true;
   /** What a click on the lens opens. */
   readonly opens: "preview" | "menu";
   /** What the user can do about the verdict. Each is a lens of its own beside it. */

@@ -8,7 +8,7 @@ import { memoize } from "../../fieldpath/collections.ts";
 import { equalValues } from "../../fieldpath/compare.ts";
 import { type FieldPath, field, fieldPath, isAtOrBelow } from "../../fieldpath/pathElement.ts";
 import { printPath } from "../../fieldpath/printPath.ts";
-import { type FieldSet, iteratePaths, leaves } from "../../fieldpath/set.ts";
+import { type FieldSet, hasAtOrBelow, iteratePaths, leaves } from "../../fieldpath/set.ts";
 import { isList, isMap, stringAt, type Value, valueAt } from "../../fieldpath/value.ts";
 import type { SchemaType } from "../../schema/model.ts";
 import { getFieldType, resolveSchemaType } from "../../schema/resolve.ts";
@@ -79,13 +79,21 @@ export const measureChangeExtent: (snapshot: Snapshot) => ChangeExtent | undefin
   const refilled = selectLeaves((change) => isRestoredByDefaulting(snapshot, change));
   // Controllers compare pod templates semantically.
   const respelled = selectLeaves(({ path, before, after }) => findNotationDifferences(snapshot, path, before, after) !== undefined);
-  const changedPaths = [added, modified, removed].flatMap(listLeafPaths).filter((path) => !refilled.has(printPath(path)));
+  const lostPaths = selectLostPaths(snapshot, snapshot.live.live.object, prediction.result.object, listLeafPaths(removed));
+  const changedPaths = [...listLeafPaths(added), ...listLeafPaths(modified), ...lostPaths].filter((path) => !refilled.has(printPath(path)));
   const triggersRollout =
     rollsOutTemplateChanges(prediction.result.object) &&
     changedPaths.some((path) => isAtOrBelow(path, podTemplatePath) && !respelled.has(printPath(path)));
   // A client-side apply rewrites its annotation with every change, which the user does not count as a field.
   return { fields: changedPaths.filter((path) => !isAtOrBelow(path, lastAppliedPath)).length, rollsOut: triggersRollout };
 });
+
+/** Leaves out the removed fields that the server sets to the same default again, which no diff shows. */
+function selectLostPaths(snapshot: Snapshot, before: Value, after: Value, removedPaths: readonly FieldPath[]): readonly FieldPath[] {
+  if (removedPaths.length === 0) return removedPaths;
+  const { modified, removed } = compare(before, withDefaults(snapshot, [], after, before).value, snapshot.kind.type);
+  return removedPaths.filter((path) => hasAtOrBelow(removed, path) || hasAtOrBelow(modified, path));
+}
 
 export const podTemplatePath: FieldPath = fieldPath("spec", "template");
 const managedFieldsPath = fieldPath("metadata", "managedFields");

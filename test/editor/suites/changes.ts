@@ -31,7 +31,9 @@ export const run: () => Promise<void> = suite({
   "without a cluster, an unsaved namespace shows its data loss at that line, in the lens, the status bar and the view": async () => {
     const document = await open("apps/wiki.yaml");
     await replace(document, "namespace: wiki", "namespace: docs");
-    await eventually("the status", async () => assert.equal(await statusBar(), "data loss: claim wiki/wiki-data · origin/main"));
+    await eventually("the status", async () =>
+      assert.equal(await statusBar(), "data loss: claim wiki/wiki-data · origin/main · not saved"),
+    );
     await eventually("the squiggle", () => assert.match(squiggles(document).join(), /^16: /));
     await shows(lens, "Data loss: claim wiki/wiki-data · Preview");
     assert.equal((await textsOf(lens)).length, 1);

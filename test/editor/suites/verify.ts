@@ -25,7 +25,7 @@ const cluster = connect(JSON.parse(env.EDITOR_TEST_CLUSTER ?? "") as ClusterAddr
 const dialog = ".monaco-dialog-box";
 
 /** The verdicts above the objects of the open file, from top to bottom. */
-const lenses = (): Promise<string[]> => textsOf(`${lens}:first-child`);
+const lenses = async (): Promise<string[]> => (await textsOf(`${lens}:first-child`)).map((text) => text.trim());
 
 /** The server's own count of dry runs. */
 async function dryRuns(): Promise<number> {
@@ -54,6 +54,7 @@ const confirmed = `${conflict} · confirmed by the cluster`;
 /** Asks for a dry run in the status menu. */
 async function startDryRun(): Promise<void> {
   void vscode.commands.executeCommand("fieldOwnership.showMenu");
+  await typeInMenu("More…");
   await typeInMenu("Try a dry run");
 }
 
@@ -206,7 +207,7 @@ export const run: () => Promise<void> = suite({
     await eventually("a lens", async () => assert.ok((await lenses())[0]?.startsWith(conflict)));
     await edit(document, "replicas: 3", "replicas: [3");
     assert.ok((await titlesOf(document))[0]?.startsWith(`$(error) ${conflict}`));
-    assert.equal(await statusBar(), "1 apply conflict · admin");
+    await eventually("the status", async () => assert.equal(await statusBar(), "1 apply conflict · admin · not saved"));
   },
 
   "the dry run's result lists what the cluster fills in": async () => {

@@ -49,3 +49,12 @@ test.each<[string, ChangeExtent | undefined, Parameters<typeof extent>]>([
     [2, container("1073741824"), container("1Gi")],
   ],
 ])("%s", (_, expected, parts) => expect(extent(...parts)).toEqual(expected));
+
+test("a default that the applier owns and no longer sends is no change, since the server sets it again", () => {
+  const live = `${container("1Gi")}          terminationMessagePolicy: File # @ci
+      dnsPolicy: ClusterFirst # @ci
+      schedulerName: default-scheduler # @ci
+`;
+  expect(extent(3, container("1Gi"), live)).toEqual({ fields: 1, rollsOut: false });
+  expect(extent(3, container("1Gi"), live.replace("ClusterFirst", "Default"))).toEqual({ fields: 2, rollsOut: true });
+});

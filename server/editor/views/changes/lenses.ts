@@ -18,6 +18,7 @@ import {
 } from "../../../unit/plan/public.ts";
 import type { LensStep, LocatedLens, Plan, PlannedObject } from "../../../unit/types/public.ts";
 import type { FileStanding } from "../../store/model.ts";
+import { isComparedWithBase } from "../unitTree.ts";
 import { isHarm } from "./filePlans.ts";
 import { listLossSteps } from "./lossFixes.ts";
 
@@ -72,16 +73,14 @@ export function listChangeLenses(
     const target = { ...(plan && plan.unit.source.kind !== "files" && { unit: plan.unit.id }), ...(planned && { object: planned.object }) };
     if (lensesByDocument.has(document)) return;
     const steps = stepsByDocument.get(document) ?? listOwnSteps(document, plan);
+    const outcome = planned?.action ?? (plan && summarize([plan]).outcome);
+    const isLoss = stepsByDocument.has(document);
     // A loss has a sign of its own.
-    const isFailure = !stepsByDocument.has(document) && (planned?.action ?? (plan && summarize([plan]).outcome)) === "fail";
-    lensesByDocument.set(document, {
-      range: { start, end: start },
-      title,
-      opens: "preview",
-      ...target,
-      steps,
-      ...(isFailure && { isFailure }),
-    });
+    const isFailure = outcome === "fail" && !isLoss;
+    const isDestructive = isLoss || outcome === "delete" || outcome === "replace";
+    const caveat = !isLoss && (planned ? [planned] : (plan?.objects ?? [])).some(isComparedWithBase) ? " · no cluster" : "";
+    const marks = { ...(isFailure && { isFailure }), ...(isDestructive && { isDestructive }) };
+    lensesByDocument.set(document, { range: { start, end: start }, title: title + caveat, opens: "preview", ...target, steps, ...marks });
   }
   const describeUnit = (plan: Plan): string => prefixUnitName(getUnitName(plan), appendVerdict(describeSummary(summarize([plan])), [plan]));
   const sortedPlans = [...plans].sort((a, b) => rankByUrgency(summarize([a]).outcome) - rankByUrgency(summarize([b]).outcome));

@@ -1,5 +1,6 @@
 /** The quick fixes of a loss of data: first the undo of its cause, then the edit that keeps the data. */
 
+import { basename } from "node:path";
 import { groupBy } from "../../../../shared/fieldpath/collections.ts";
 import { computeSpanningEdit } from "../../../../shared/manifest/applyEdits.ts";
 import { createLineIndex } from "../../../../shared/manifest/lineIndex.ts";
@@ -70,8 +71,14 @@ export function listLossSteps(
   const [fix] = listLossFixes(plans, openFile, { start: offset, end: offset });
   if (fix === undefined) return [];
   const line = `line ${createLineIndex(openFile.text).positionAt(offset).line + 1}`;
-  const place = remedies?.removed === undefined ? line : `${remedies.removed} was removed next to ${line}`;
+  const edit = remedies?.removed === undefined ? line : `${remedies.removed} was removed next to ${line}`;
+  const place = describeDeletedFile(remedies) ?? edit;
   return [{ runs: "quickFix", title: `${fix.title} (${place})`, fixTitle: fix.title, offset }];
+}
+
+/** Such as "claim.yaml was deleted". Undefined if a line causes the loss. */
+export function describeDeletedFile(remedies: PlanFinding["remedies"]): string | undefined {
+  return remedies?.deletedFile && `${basename(remedies.deletedFile)} was deleted`;
 }
 
 function combineKeepRemedies(

@@ -1,11 +1,11 @@
-/** The Changes view: data loss and failures, then the verdict, then what each unit deletes, replaces, updates and creates. */
+/** The Changes view: data loss and failures, then what each unit deletes, replaces, updates and creates. Each fact has one row. */
 
 import path from "node:path";
 import { groupBy } from "../../../../shared/fieldpath/collections.ts";
 import { composeFindingHeadline, composeShortHeadline } from "../../../../shared/ownership/finding.ts";
 import { formatCount, formatList, formatShortFieldPath, toSanitizedLine } from "../../../../shared/ownership/words.ts";
 import type { ChangesTree, OwnershipTreeNode } from "../../../../shared/protocol/units.ts";
-import { applyConflict } from "../../../checks/rules/public.ts";
+import { applyConflict, removesObject } from "../../../checks/rules/public.ts";
 import { getToolProfile } from "../../../repository/deployers/public.ts";
 import {
   actionLabels,
@@ -19,6 +19,7 @@ import {
   formatActionCounts,
   getPlaceName,
   getStoredKey,
+  getUnitName,
   getViewObjectId,
   isDeferred,
   isForOtherCluster,
@@ -33,11 +34,12 @@ import {
 } from "../../../unit/plan/public.ts";
 import type { ChangedFile, Plan, PlanFinding, PlannedObject, UnappliedChange } from "../../../unit/types/public.ts";
 import type { Changes } from "../../background/model.ts";
-import { buildNotCheckedNodes, createNote, hasManagers } from "../unitTree.ts";
+import { buildNotCheckedNodes, createNote, hasManagers, shortenLabels } from "../unitTree.ts";
 import { isHarm, listChangePlans } from "./filePlans.ts";
+import { describeDeletedFile } from "./lossFixes.ts";
 import { describeBlockers, describeOldProblems, listBlockers, selectCausedByChanges } from "./ownProblems.ts";
 
-export function buildChangesTree(changes: Changes): ChangesTree | undefined {
+export function buildChangesTree(changes: Changes, unsavedFiles: readonly string[] = []): ChangesTree | undefined {
   const { comparisons, isOutdated } = changes;
   if (comparisons.length === 0) return undefined;
   const allPlans = listChangePlans(changes);
@@ -46,14 +48,13 @@ export function buildChangesTree(changes: Changes): ChangesTree | undefined {
   const clusterProblem = comparisons.find((comparison) => comparison.clusterProblem !== undefined)?.clusterProblem;
   const isSimulated =
     clusterProblem !== undefined || comparisons.some((comparison) => comparison.isSimulated && comparison.plans.length > 0);
-  const header = [`since ${formatList([...new Set(comparisons.map(({ ref }) => ref))])}`, ...listPlaces(plans, isSimulated)].join(" · ");
   const harms = [
     ...buildFindingNodes(plans, (finding) => isHarm(finding) && !finding.isPreexisting),
     ...plans.flatMap(buildRejectionNodes),
   ];
   const warnings = buildFindingNodes(
     foldProblems(plans),
-    (finding) => finding.severity === "warning" && !isHarm(finding) && !finding.isPreexisting,
+    (finding) => finding.severity === "warning" && !isHarm(finding) && !finding.isPreexisting && !isPlainDeletion(finding),
   );
   const blockedUnits = causedPlans.flatMap(buildBlockedNode);
   const blockers = new Set(causedPlans.flatMap(listBlockers));
@@ -74,19 +75,28 @@ export function buildChangesTree(changes: Changes): ChangesTree | undefined {
     ...selectUncountedFiles(uncheckedFiles).map(buildFileNode),
     ...nestCountedFiles(allPlans.flatMap(listUncheckedRows), uncheckedFiles),
   ];
-  const verdict = describeVerdict(changes, causedPlans, notChecked.length);
+  const verdict = noteUnsavedFiles(describeVerdict(changes, causedPlans, notChecked.length), changes, unsavedFiles);
+  const units = shortenLabels(causedPlans.flatMap(buildUnitNode));
+  const isStatedByRows = verdict.outcome === "fail" ? harms.length > 0 : isOnlyCount(verdict, notChecked.length);
+  // The total of several units is a fact of its own.
+  const isStatedElsewhere = units.length === 1 || (units.length === 0 && isStatedByRows);
+  const base = `since ${formatList([...new Set(comparisons.map(({ ref }) => ref))])}`;
+  // A row that comes and goes with each keystroke would move the others.
+  const header = [base, ...(isOutdated && isStatedElsewhere ? [checkingNode.label] : listPlaces(plans, isSimulated))].join(" · ");
   const nodes = [
     ...harms,
     ...blockedUnits,
-    isOutdated ? createNote("verdict", "Checking…", { icon: "checking" }) : verdict,
-    ...causedPlans.flatMap(buildUnitNode).sort((a, b) => rankByUrgency(a.outcome ?? "update") - rankByUrgency(b.outcome ?? "update")),
+    ...(isStatedElsewhere ? [] : [isOutdated ? checkingNode : verdict]),
+    ...units.toSorted((a, b) => rankByUrgency(a.outcome ?? "update") - rankByUrgency(b.outcome ?? "update")),
     ...plans.flatMap(({ unapplied = [] }) => unapplied.map(buildUnappliedNode)),
     ...createGroup("warnings", formatCount(warnings.length, "warning"), { icon: "warning" }, warnings),
     ...createGroup(
       "notChecked",
       `${notChecked.length} not checked`,
       // Where nothing else changes, these rows are all that the view has to say.
-      { outcome: "notChecked", description: notChecked[0]?.description ?? "", isExpanded: verdict.outcome === "notChecked" },
+      verdict.outcome === "notChecked"
+        ? { outcome: "notChecked", isExpanded: true }
+        : { outcome: "notChecked", description: notChecked[0]?.description ?? "", isExpanded: false },
       notChecked,
     ),
     ...createGroup("outOfScope", "Out of scope", { description: formatList(acceptedFiles.map(({ label }) => label)) }, acceptedFiles),
@@ -97,6 +107,25 @@ export function buildChangesTree(changes: Changes): ChangesTree | undefined {
     ...(allPlans.length === 0 && !isOutdated ? [checkWorkspaceNode] : []),
   ];
   return { header: toSanitizedLine(header), harmCount: harms.length, nodes: makeIdsUnique(nodes) };
+}
+
+const checkingNode = createNote("verdict", "Checking…", { icon: "checking" });
+
+/** Whether the verdict says no more than the group of what was not checked. */
+function isOnlyCount({ label }: OwnershipTreeNode, notCheckedCount: number): boolean {
+  return notCheckedCount > 0 && ["Not checked", `${notCheckedCount} not checked`].includes(label);
+}
+
+/** The deleted object has a row of its own. */
+function isPlainDeletion({ code, verdict, isDeferred: isLater }: PlanFinding): boolean {
+  return code === removesObject.code && verdict === "changes" && !isLater;
+}
+
+/** An all-clear may not hold for the files on disk. */
+function noteUnsavedFiles(verdict: OwnershipTreeNode, { comparisons }: Changes, unsavedFiles: readonly string[]): OwnershipTreeNode {
+  const files = unsavedFiles.filter((file) => comparisons.some(({ changedFiles }) => changedFiles.includes(file)));
+  if (files.length === 0 || verdict.outcome !== undefined) return verdict;
+  return { ...verdict, description: toSanitizedLine(`once you save ${formatList(files.map((file) => path.basename(file)))}`) };
 }
 
 /** Says what the plans compare with. Answers from before an outage or beside a refusal are kept, and may show a conflict. */
@@ -201,12 +230,13 @@ function buildFindingNodes(plans: readonly Plan[], isWanted: (finding: PlanFindi
     const [{ plan, finding }] = group;
     const findings = group.map((entry) => entry.finding);
     const [source, loss] = [toFileLocation(plan, finding), findDataLoss(plans, findings)];
-    const headline =
-      isHarm(finding) && finding.verdict === "fails"
-        ? `${plan.unit.name} fails: ${composeShortHeadline(finding)}`
-        : composeHeadlineWithField(finding);
+    const isFailure = isHarm(finding) && finding.verdict === "fails";
+    const headline = composeHeadlineWithField(finding, isFailure);
+    const place = describeDeletedFile(finding.remedies) ?? `${path.basename(finding.file)}:${source.range.start.line + 1}`;
+    // A unit that does not build has no row of its own.
+    const unitName = isFailure && finding.object === undefined ? getUnitName(plan) : undefined;
     return createNote(`${finding.code} ${finding.file}`, loss === undefined ? headline : describeDataLoss(loss), {
-      description: `${path.basename(finding.file)}:${source.range.start.line + 1}`,
+      description: unitName === undefined ? place : `${place} · ${unitName}`,
       tooltip: [finding.message, ...findings.slice(1, 5).map(composeFindingHeadline)].map(toSanitizedLine).join("\n"),
       source,
       ...(loss === undefined && isHarm(finding) ? { outcome: "fail" } : { icon: "warning" }),
@@ -219,10 +249,12 @@ function buildFindingNodes(plans: readonly Plan[], isWanted: (finding: PlanFindi
 const visibleLength = 30;
 
 /** Puts a contested field first if the view would cut it off. */
-function composeHeadlineWithField(finding: PlanFinding): string {
+function composeHeadlineWithField(finding: PlanFinding, isFailure: boolean): string {
   const headline = composeShortHeadline(finding);
   const name = finding.code === applyConflict.code ? formatShortFieldPath(finding.path.slice(-1)) : "";
-  return headline.slice(0, visibleLength).includes(name) ? headline : `${name}: ${headline}`;
+  const fullHeadline = isFailure ? `Fails: ${headline}` : headline;
+  if (fullHeadline.slice(0, visibleLength).includes(name)) return fullHeadline;
+  return `${isFailure ? "Fails on " : ""}${name}: ${headline}`;
 }
 
 /** One node for each object whose dry run the cluster has rejected, although no finding predicts that. */
@@ -240,6 +272,9 @@ function buildRejectionNodes(plan: Plan): readonly OwnershipTreeNode[] {
   });
 }
 
+/** So few rows are taken in at a glance. */
+const maxUncountedRows = 3;
+
 function buildUnitNode(plan: Plan): readonly OwnershipTreeNode[] {
   const { unit, objects } = plan;
   const changing = objects.filter(({ action, hook }) => rankByUrgency(action) < rankByUrgency("notChecked") && hook?.isCounted !== false);
@@ -248,13 +283,13 @@ function buildUnitNode(plan: Plan): readonly OwnershipTreeNode[] {
     .sort((a, b) => rankByUrgency(a.action) - rankByUrgency(b.action))
     .map((planned) => buildObjectNode(plan, planned));
   const { outcome, counts } = summarize([plan]);
-  const summary = appendVerdict(formatActionCounts({ ...counts, unchanged: 0 }), [plan]);
+  const summary = appendVerdict(children.length > maxUncountedRows ? formatActionCounts({ ...counts, unchanged: 0 }) : "", [plan]);
   return [
     {
       id: unit.id,
       kind: "unit",
       label: toSanitizedLine(unit.name),
-      description: [getToolProfile(unit).displayName, summary].join(" · "),
+      description: [getToolProfile(unit).displayName, summary].filter(Boolean).join(" · "),
       outcome,
       target: { uri: toUri(unit.declaredAt.file), unit: unit.id },
       runs: "preview",

@@ -4,6 +4,7 @@ import { createHash } from "node:crypto";
 import { memoize } from "../../../../shared/fieldpath/collections.ts";
 import { hookAnnotation } from "../../../../shared/manifest/helmMetadata.ts";
 import { createLatestResultCache, LRUCache } from "../../../io/caching/lruCache.ts";
+import { toolPathEnvVariables } from "../../../io/files/public.ts";
 import { sha256 } from "../../../io/remoteSources/public.ts";
 import { mapFieldSourcesAsWritten } from "../kustomize/sources.ts";
 import { refuseLockedFile } from "../locatedValues.ts";
@@ -64,7 +65,9 @@ export function createChartRenderer(): Renderer<Release, ChartOptions> {
 
   async function renderLoadedChart(offlineInputs: HelmInputs, options: ChartOptions): Promise<Omit<Rendering, "files">> {
     const { release, chart, layers } = offlineInputs;
-    const key = JSON.stringify([chart.location, release.namespace, release.name, layers.map(({ file }) => file)]);
+    // The editor's setting can name another Helm at any time.
+    const program = options.env?.[toolPathEnvVariables.helm];
+    const key = JSON.stringify([program, chart.location, release.namespace, release.name, layers.map(({ file }) => file)]);
     const offlineDigest = hashHelmInputs(offlineInputs);
     const inputs = await addLookups(offlineInputs, key, offlineDigest, options);
     const digest = sha256(offlineDigest + JSON.stringify(inputs.lookups?.edits ?? []));

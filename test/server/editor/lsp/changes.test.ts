@@ -59,14 +59,14 @@ describe.each([
   ])("an ignore comment at the blamed line of %s takes its squiggle away", async (file, from, to) => {
     const { type, viewWith, getSquiggles } = await start(options);
     await type(file, from, `${to} # field-ownership-ignore: removes-object it is meant`);
-    await viewWith("to delete");
+    await viewWith("  delete ");
     expect((await getSquiggles(file)).join()).not.toContain("Data loss");
   });
 
   test("a wrong path fails at its line, and undoing it leaves no change", async () => {
     const { type, viewWith, getSquiggles } = await start(options);
     await type("apps/files.yaml", "path: files", "path: file");
-    await viewWith("files fails: file is not in this repository (files.yaml:13)");
+    await viewWith("Fails: file is not in this repository (files.yaml:13 · files)");
     expect(await getSquiggles("apps/files.yaml")).toEqual([expect.stringMatching(/^13: Sync of files will fail/)]);
     await type("apps/files.yaml", "path: file", "path: files");
     expect(await viewWith("No changes")).toContain("Check Workspace");
@@ -85,15 +85,16 @@ describe.each([
   test("a renamed file fails at the entry that lists it", async () => {
     const { remove, viewWith, getProblems } = await start(options);
     await remove("wiki/claim.yaml", "wiki/pvc.yaml");
-    await viewWith("wiki fails: claim.yaml is not there (kustomization.yaml:3)");
+    await viewWith("Fails: claim.yaml is not there (kustomization.yaml:3 · wiki)");
     expect(await getProblems()).toContainEqual(expect.stringMatching(/^wiki\/kustomization.yaml: Sync of wiki will fail/));
   });
 
   test("an update is listed by unit, and previewed", async () => {
     const { type, viewWith, getLenses, editor, uriOf } = await start(options);
     await type("wiki/deployment.yaml", "wiki:5", "wiki:6");
-    expect(await viewWith("to update")).toContain("1 to update\nwiki (Argo CD · 1 to update)\n  update wiki/wiki (Deployment)");
-    expect(await getLenses("wiki/deployment.yaml")).toEqual(["1: Apply of wiki would change 1 field and restart pods"]);
+    expect(await viewWith("  update ")).toMatch(/^.*\nwiki \(Argo CD\)\n {2}update wiki\/wiki \(Deployment\)/);
+    const caveat = options === withLiveObjects ? "" : " · no cluster";
+    expect(await getLenses("wiki/deployment.yaml")).toEqual([`1: Apply of wiki would change 1 field and restart pods${caveat}`]);
     const { diffs } = await editor.connection.sendRequest<ApplyPreview>(previewApplyRequest, { uri: uriOf("wiki/deployment.yaml") });
     expect(diffs).toMatchObject([{ before: expect.stringContaining("wiki:5"), after: expect.stringContaining("wiki:6") }]);
   });
@@ -108,7 +109,7 @@ test("an edit of only a hook is told that it waits for a sync", async () => {
   await viewWith("1 warning");
   expect(await getSquiggles("wiki/hook.yaml")).toEqual([expect.stringContaining("This edit waits for the next sync")]);
   await type("wiki/claim.yaml", "  name:", "  labels: {team: docs}\n  name:");
-  expect(await viewWith("2 to update")).not.toContain("warning");
+  expect(await viewWith("update wiki/wiki-data")).not.toContain("warning");
 });
 
 describe("in a Flux repository", () => {
@@ -161,7 +162,7 @@ test("a deleted folder that no deployer of the repository applies is listed with
   const files = { "db/kustomization.yaml": "resources: [settings.yaml]\n", "db/settings.yaml": printObjects(configMap("db")) };
   const { remove, viewWith } = await start({}, { ...applications, ...files });
   await remove("db");
-  expect(await viewWith("Not checked")).toContain(
+  expect(await viewWith(/\d not checked/)).toContain(
     "settings.yaml (deleted; loses ConfigMap shop/db · whether the objects of db are deleted",
   );
 });
@@ -195,7 +196,7 @@ test("an object that kubectl leaves behind is a change", async () => {
 test("a folder that loses its Application is not taken for a new one", async () => {
   const { remove, viewWith } = await start();
   await remove("apps/wiki.yaml");
-  expect(await viewWith("Data loss: claim wiki/wiki-data")).toMatch(/^.*\nData loss: .*\n3 to delete\n/);
+  expect(await viewWith("Data loss: claim wiki/wiki-data")).toMatch(/^.*\nData loss: .*\nroot .*(?:\n {2}delete .*){3}\n/);
 });
 
 test("a finding that only the commit has offers its fix", async () => {
@@ -216,7 +217,7 @@ test("a finding that only the commit has offers its fix", async () => {
 test("a warning that the base had stays in its file, and is folded in the view", async () => {
   const { type, open, viewWith, getSquiggles } = await editRepository(repositoryWith(readData("reviews/old-warnings-fill-comment")));
   await type("all/deployment.yaml", "1.0.0", "1.1.0");
-  const view = await viewWith(/to update|fail|not checked/);
+  const view = await viewWith(/update|fail|not checked/i);
   expect(view).toMatch(/4 (?:old problems|problems were already there)/);
   expect(view).not.toMatch(/^\d+ warnings?/m);
   await open("all/roles.yaml");
@@ -226,7 +227,7 @@ test("a warning that the base had stays in its file, and is folded in the view",
 test("without a cluster, the view and the status say what was not seen", async () => {
   const { type, viewWith, getStatus } = await start();
   await type("wiki/deployment.yaml", "wiki:5", "wiki:6");
-  expect(await viewWith("to update")).toMatch(
+  expect(await viewWith("  update ")).toMatch(
     /^since origin\/main · no cluster\n[\s\S]*Connect to Cluster… \(other managers' fields were not seen\)$/,
   );
   expect((await getStatus("wiki/deployment.yaml"))?.tooltip).toContain("other managers' fields were not seen");
@@ -260,7 +261,7 @@ test("a commit stays a change until it is pushed, and a branch is compared with 
   git("update-ref", "refs/remotes/origin/bump", "HEAD");
   git("branch", "--quiet", "--set-upstream-to=origin/bump");
   await notify(".git/HEAD");
-  await viewWith(/^since origin\/main.*\n1 to update/);
+  await viewWith(/^since origin\/main.*\nwiki .*\n {2}update/);
   git("update-ref", "refs/remotes/origin/main", "HEAD");
   await notify(".git/refs/remotes/origin/main");
   await viewWith("No changes");
@@ -269,15 +270,15 @@ test("a commit stays a change until it is pushed, and a branch is compared with 
 test("a change of the live objects changes the verdict", async () => {
   const { type, write, notify, viewWith } = await start(withLiveObjects);
   await type("wiki/deployment.yaml", "wiki:5", "wiki:6");
-  await viewWith("1 to update");
+  await viewWith("  update ");
   write("live.json", applications["live.json"]?.replaceAll("wiki:5", "wiki:6") ?? "");
   await notify("live.json");
-  expect(await viewWith("No object changes")).not.toContain("to update");
+  expect(await viewWith("No object changes")).not.toContain("update");
 });
 
 test("a base that Git lacks is not checked, and an unchanged file gets no tick", async () => {
   const { open, viewWith, editor, uriOf } = await start({ settings: { ...withLiveObjects.settings, changes: { base: "origin/gone" } } });
-  expect(await viewWith("Not checked")).toContain("origin/gone is not a revision");
+  expect(await viewWith(/\d not checked/)).toContain("origin/gone is not a revision");
   await open("files/settings.yaml");
   const status = await editor.until(
     async () => editor.statuses.get(uriOf("files/settings.yaml")),

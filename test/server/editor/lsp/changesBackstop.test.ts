@@ -52,7 +52,7 @@ describe("a chart's hook", () => {
   test("is an update if it is edited, and its preview does not call the base live", async () => {
     const { type, viewWith, clickObject } = await start({ ...chart, "chart/templates/job.yaml": hook("pre-upgrade") });
     await type("chart/templates/job.yaml", "check", "drop-tables");
-    expect(await viewWith("1 to update")).toContain("update shop/migrate (Job)");
+    expect(await viewWith("  update ")).toContain("update shop/migrate (Job)");
     expect(await clickObject("shop/migrate")).toMatchObject({
       before: expect.stringMatching(/# As the base revision renders it\n.*- check/s),
       after: expect.stringContaining("- drop-tables"),
@@ -110,7 +110,7 @@ describe("beside a remote base that was not fetched", () => {
     const { type, viewWith } = await start(files);
     await type("apps/kustomization.yaml", "resources:", "images: [{name: addon, newTag: v2}]\nresources:");
     expect(await viewWith("kustomization.yaml")).toMatch(
-      /\n2 not checked .*\n {2}apps .*not been fetched\)\n {4}kustomization.yaml \(changed/,
+      /\n2 not checked\n {2}apps .*not been fetched\)\n {4}kustomization.yaml \(changed/,
     );
   });
 });
@@ -120,8 +120,8 @@ describe("an object whose rendering is equal", () => {
     const twice = { "k8s/a.yaml": settings("site", "one"), "k8s/b.yaml": settings("site", "two") };
     const { type, viewWith } = await start({ ...twice, "k8s/smoke.yaml": hook("test"), "k8s/other.yaml": settings("other") });
     await type("k8s/other.yaml", "slow", "fast");
-    const view = await viewWith("to update");
-    expect(view).toContain("\n1 to update\nk8s (kubectl · 1 to update)\n  update shop/other (ConfigMap)\n1 note");
+    const view = await viewWith("  update ");
+    expect(view).toContain("\nk8s (kubectl)\n  update shop/other (ConfigMap)\n1 note");
     expect(view).toContain("k8s/a.yaml and k8s/b.yaml define ConfigMap shop/site");
   });
 
@@ -129,7 +129,7 @@ describe("an object whose rendering is equal", () => {
     const invalid = manifest("v1", "ConfigMap", "invalid", "data: {port: 80}");
     const { type, viewWith, getTree } = await start({ "k8s/invalid.yaml": invalid, "k8s/other.yaml": settings("other") });
     await type("k8s/other.yaml", "slow", "fast");
-    expect(await viewWith("1 old problem in invalid.yaml")).toContain("\n1 to update\n");
+    expect(await viewWith("1 old problem in invalid.yaml")).toContain("\nk8s (kubectl)\n  update shop/other (ConfigMap)\n1 old");
     expect((await getTree())?.harmCount).toBe(0);
   });
 });

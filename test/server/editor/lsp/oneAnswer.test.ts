@@ -9,6 +9,7 @@ import {
   type OwnershipTreeNode,
 } from "../../../../shared/protocol/units.ts";
 import { type EditedRepository, editRepository } from "../../../support/changes.ts";
+import { createPicker } from "../../../support/picker.ts";
 import { repositoryWith } from "../../../support/repository.ts";
 import { liveObject, manifest } from "../../../support/shop.ts";
 
@@ -31,10 +32,13 @@ test("solving a conflict does not make the folder's other conflicts mine", async
   const { type, viewWith, getTree, getStatus, getLenses, getProblems, editor } = await start();
   await type("plain/web.yaml", "replicas: 3", "replicas: 5");
   expect(await viewWith("old problem")).toMatch(
-    /\nNo object changes \(from your edits\)\n1 note .*\n {2}.* but not from the cluster\n1 old problem in api.yaml\n {2}.*\(api.yaml:7\)$/,
+    /\nNo object changes \(once you save web.yaml\)\n1 note .*\n {2}.* but not from the cluster\n1 old problem in api.yaml\n {2}.*\(api.yaml:7\)$/,
   );
   expect((await getTree())?.harmCount).toBe(0);
-  expect(await getStatus("plain/web.yaml")).toMatchObject({ icon: "unchanged", text: expect.stringMatching(/^no change/) });
+  expect(await getStatus("plain/web.yaml")).toMatchObject({
+    icon: "information",
+    text: expect.stringMatching(/^no change.* · not saved$/),
+  });
   expect(await getLenses("plain/web.yaml")).toEqual(["1: Apply would change nothing"]);
   expect(editor.statuses.get(changesStatusUri)).toBeUndefined();
   expect(await getProblems()).toEqual([expect.stringMatching(/^plain\/api.yaml: Apply will fail/)]);
@@ -52,7 +56,7 @@ test("an old conflict that blocks an edit says so, and a new one counts", async 
   await type("plain/web.yaml", "web:1", "web:2");
   expect(await viewWith("Blocked by 1 old problem")).toContain("1 old problem in api.yaml");
   expect((await getTree())?.harmCount).toBe(0);
-  expect((await getStatus("plain/web.yaml"))?.text).toBe("your change is blocked by a problem that was already there");
+  expect((await getStatus("plain/web.yaml"))?.text).toBe("your change is blocked by a problem that was already there · not saved");
   expect((await getLenses("plain/web.yaml"))[1]).toContain("Fix: Remove fields I don't own…");
   await type("plain/web.yaml", "replicas: 3", "replicas: 4");
   expect(await viewWith("file 4")).not.toContain("Blocked");
@@ -65,7 +69,7 @@ test("an edit that an old conflict blocks is not hidden by a new conflict of ano
   await type("plain/api.yaml", "replicas: 3", "replicas: 4");
   const view = await viewWith("file 4");
   expect(view).toMatch(/Blocked by 1 old problem.*\n {2}.*\(web.yaml:7\)/);
-  expect(view).toContain("2 will fail");
+  expect(view).toContain("fail shop/api (Deployment)\n  fail shop/web (Deployment)");
   expect((await getTree())?.harmCount).toBe(1);
 });
 
@@ -149,15 +153,6 @@ test("an edit that was discarded on disk does not change the advice", async () =
   expect(titles.join()).not.toContain("undoes your edit");
 });
 
-/** A linear congruential generator, whose high bits are good enough to choose steps. */
-function createPicker(seed: number): <Item>(items: readonly Item[]) => Item {
-  let state = seed;
-  return <Item>(items: readonly Item[]): Item => {
-    state = (Math.imul(state, 1_664_525) + 1_013_904_223) >>> 0;
-    return items[(state >>> 16) % items.length] as Item;
-  };
-}
-
 interface FileModel {
   readonly name: string;
   readonly file: string;
@@ -168,6 +163,7 @@ interface FileModel {
 }
 
 const getText = ({ typed, saved }: FileModel): FileModel["saved"] => typed ?? saved;
+const isSaved = (model: FileModel): boolean => JSON.stringify(getText(model)) === JSON.stringify(model.saved);
 const fails = (model: FileModel): boolean => getText(model).replicas !== model.liveReplicas;
 /** The commit has 3 replicas, so a conflict about those was already there. */
 const failsByChange = (model: FileModel): boolean => fails(model) && getText(model).replicas !== 3;
@@ -209,8 +205,12 @@ async function expectAgreement(workspace: EditedRepository, models: readonly Fil
     const rows = units.flatMap(({ children = [] }) => children).filter(({ label }) => label === `Deployment ${name}`);
     expect(rows.map(({ outcome }) => outcome)).toEqual([action]);
     const icon = editor.statuses.get(uri)?.icon;
+    const isUnsaved = editor.statuses.get(uri)?.text.endsWith("not saved");
+    if (!isSaved(model)) expect(isUnsaved).toBe(true);
+    if (models.every(isSaved)) expect(isUnsaved).toBe(false);
     if (fails(model)) expect(icon).toBe("fails");
-    else if (!models.some(fails)) expect(icon).toMatch(action === "update" ? /^changes$/ : /^(?:changes|unchanged)$/);
+    else if (!models.some(fails))
+      expect(action === "update" ? ["changes"] : ["changes", isUnsaved ? "information" : "unchanged"]).toContain(icon);
   }
 }
 

@@ -227,15 +227,15 @@ test("a rejected dry run of my change is a failure in the Changes view and its b
   const settings = { cluster: { connect: "auto", kubeconfig: server.kubeconfig() } };
   const { editor, uriOf, type, viewWith, getTree } = await editRepository(repository, { settings });
   await type("web.yaml", "web:1", "web:2");
-  await viewWith("1 to update");
+  await viewWith("update shop/web");
   const location: DocumentPositionParams = { uri: uriOf("web.yaml"), position: { line: 0, character: 0 } };
   const proposal = await editor.until(
     () => editor.connection.sendRequest<DryRunPlanResponse>(dryRunPlanRequest, location),
     (answer) => "plan" in answer,
   );
   await editor.connection.sendRequest(dryRunRequest, { ...location, agreed: "plan" in proposal && proposal.plan });
-  expect(await viewWith("1 will fail")).toContain("Apply will fail: the cluster rejected Deployment web");
+  expect(await viewWith("fail shop/web")).toContain("Apply will fail: the cluster rejected Deployment web");
   expect((await getTree())?.harmCount).toBe(1);
   await type("web.yaml", "web:2", "web:3");
-  expect(await viewWith("1 to update")).not.toContain("fail");
+  expect(await viewWith("update shop/web")).not.toContain("fail");
 });

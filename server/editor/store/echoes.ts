@@ -1,0 +1,26 @@
+/**
+ * A finding belongs in one file, and has an echo in those that the user may be looking at instead: the template that prints a value, or
+ * the edited file from which an object has gone. An echo is dropped while the finding itself is shown.
+ */
+
+import { formatObjectKey } from "../../../shared/ownership/words.ts";
+import type { FileFinding } from "../../unit/types/public.ts";
+import { identifyFinding } from "./standingFindings.ts";
+
+/** `listOpenFindings` has none for a closed file. */
+export async function omitEchoes(
+  findings: readonly FileFinding[],
+  listOpenFindings: (file: string) => Promise<readonly FileFinding[]>,
+): Promise<readonly FileFinding[]> {
+  const homeFiles = new Set(findings.flatMap(({ homeFile }) => homeFile ?? []));
+  if (homeFiles.size === 0) return findings;
+  const shownFindings = [findings, ...(await Promise.all([...homeFiles].map(listOpenFindings)))].flat();
+  const shownIds = new Set(shownFindings.filter(({ homeFile }) => homeFile === undefined).flatMap(listProblemIds));
+  return findings.filter((finding) => finding.homeFile === undefined || !listProblemIds(finding).every((id) => shownIds.has(id)));
+}
+
+/** The loss of a renamed object is found both at that object and at its successor. */
+function listProblemIds(finding: FileFinding): readonly string[] {
+  const { code, lostObjects = [] } = finding;
+  return lostObjects.length === 0 ? [identifyFinding(finding)] : lostObjects.map((lost) => `${code} ${formatObjectKey(lost)}`);
+}

@@ -1,0 +1,84 @@
+/** Knows which open files differ from the disk. An edit does not tell: the editor also reports a file that it has reloaded as one. */
+
+import path from "node:path";
+import { projectConfigName, readTextFile } from "../../io/files/public.ts";
+
+export interface UnsavedFiles {
+  has(file: string): boolean;
+  list(): readonly string[];
+  /** Call when a file is opened or edited. */
+  setText(file: string, text: string): void;
+  onSave(file: string): void;
+  onClose(file: string): void;
+  /** Without paths, any file may have changed. */
+  onDiskChange(files: readonly string[] | undefined): void;
+}
+
+interface Texts {
+  inEditor: string;
+  /** Undefined if the file is gone or cannot be read. Saving is then not what it lacks. */
+  onDisk: string | undefined;
+  /** Identifies the newest read, since reads may end out of order. */
+  readCount: number;
+}
+
+const maxFileBytes = 64 * 1024 * 1024;
+
+/** `onChange` is called when a file has become saved or unsaved. */
+export function createUnsavedFiles(onChange: () => void): UnsavedFiles {
+  const textsByFile = new Map<string, Texts>();
+  const unsavedFiles = new Set<string>();
+
+  function compare(file: string): void {
+    const texts = textsByFile.get(file);
+    const isUnsaved = texts?.onDisk !== undefined && texts.onDisk !== texts.inEditor;
+    if (isUnsaved === unsavedFiles.has(file)) return;
+    if (isUnsaved) unsavedFiles.add(file);
+    else unsavedFiles.delete(file);
+    onChange();
+  }
+
+  async function readDisk(file: string): Promise<void> {
+    const texts = textsByFile.get(file);
+    if (texts === undefined) return;
+    const readCount = ++texts.readCount;
+    const text = await readTextFile(file, maxFileBytes).catch(() => undefined);
+    if (texts.readCount !== readCount) return;
+    texts.onDisk = text === undefined ? undefined : normalize(text);
+    compare(file);
+  }
+
+  return {
+    has: (file) => unsavedFiles.has(file),
+    list: () => [...unsavedFiles],
+    setText(file, text) {
+      // The project's configuration takes effect only when it is saved.
+      if (path.basename(file) === projectConfigName) return;
+      const inEditor = normalize(text);
+      const texts = textsByFile.get(file) ?? { inEditor, onDisk: inEditor, readCount: 0 };
+      textsByFile.set(file, Object.assign(texts, { inEditor }));
+      // Only the first edit can be a reload, so further typing reads nothing.
+      if (!unsavedFiles.has(file) && texts.onDisk !== undefined) void readDisk(file);
+      compare(file);
+    },
+    onSave(file) {
+      const texts = textsByFile.get(file);
+      if (texts === undefined) return;
+      texts.readCount++;
+      texts.onDisk = texts.inEditor;
+      compare(file);
+    },
+    onClose(file) {
+      textsByFile.delete(file);
+      compare(file);
+    },
+    onDiskChange(files) {
+      for (const file of files ?? textsByFile.keys()) void readDisk(file);
+    },
+  };
+}
+
+/** Editors drop a byte order mark and unify line endings. */
+function normalize(text: string): string {
+  return (text.startsWith("\uFEFF") ? text.slice(1) : text).replaceAll("\r", "");
+}

@@ -1,0 +1,50 @@
+/** The lenses and the status of a file with an obstacle. */
+
+import { containsOffset } from "../../../shared/manifest/model.ts";
+import type { StatusBarState } from "../../../shared/messages.ts";
+import { toSanitizedLine } from "../../../shared/ownership/words.ts";
+import { formatNotChecked } from "../../unit/plan/public.ts";
+import type { LocatedLens } from "../../unit/types/public.ts";
+import type { Obstacle } from "../store/model.ts";
+
+function describeObstacle(obstacle: Obstacle): string {
+  switch (obstacle.kind) {
+    case "syntax":
+    case "halfTyped":
+      return `line ${obstacle.line + 1} does not parse`;
+    case "notConnected":
+      return `not connected to ${obstacle.context}`;
+    case "unreachable":
+    case "build":
+      return obstacle.reason;
+  }
+}
+
+export function applyObstacleToLenses(lenses: readonly LocatedLens[], obstacle: Obstacle | undefined): readonly LocatedLens[] {
+  if (obstacle === undefined) return lenses;
+  const reason = describeObstacle(obstacle);
+  const isHarmful = ({ isFailure, isDestructive }: LocatedLens): boolean => isFailure === true || isDestructive === true;
+  const replace = ({ range }: Pick<LocatedLens, "range">): LocatedLens => ({ range, title: formatNotChecked(reason), opens: "menu" });
+  if (obstacle.kind === "syntax") {
+    const { start, end } = obstacle.documentRange;
+    const isInDocument = ({ range }: LocatedLens): boolean => containsOffset({ start, end: end - 1 }, range.start);
+    const range = lenses.find(isInDocument)?.range ?? { start, end: start };
+    const lens: LocatedLens = { range, title: `Apply will fail: ${reason}`, opens: "menu", isFailure: true };
+    return [lens, ...lenses.filter((other) => !isInDocument(other) && isHarmful(other))];
+  }
+  // A unit that does not build has no object to put a lens on.
+  if (obstacle.kind === "build") return [replace(lenses[0] ?? { range: { start: 0, end: 0 } })];
+  return lenses.map((lens) => (isHarmful(lens) ? lens : replace(lens)));
+}
+
+/** `isDestructive`: the status says that objects are deleted or replaced. */
+export function applyObstacleToStatus(status: StatusBarState, obstacle: Obstacle | undefined, isDestructive: boolean): StatusBarState {
+  if (obstacle === undefined) return status;
+  const reason = toSanitizedLine(describeObstacle(obstacle));
+  if (obstacle.kind === "syntax")
+    return { icon: "fails", text: `apply will fail: ${reason}`, tooltip: toSanitizedLine(obstacle.finding.message) };
+  if (isDestructive || ["fails", "dataLoss", "question", "unreachable", "notConnected"].includes(status.icon)) return status;
+  if (obstacle.kind === "build" || obstacle.kind === "halfTyped") return { ...status, icon: "information", text: `not checked: ${reason}` };
+  const text = obstacle.kind === "notConnected" ? toSanitizedLine(`not connected · ${obstacle.context}`) : reason;
+  return { ...status, icon: obstacle.kind, text };
+}

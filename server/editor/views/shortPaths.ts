@@ -1,0 +1,50 @@
+/** Shortens the paths of overlays for the places that have one line: a lens, the status item and a row of the view. */
+
+import { groupByEachKey } from "../../../shared/fieldpath/collections.ts";
+
+const maxPathLength = 26;
+
+/** Returns a function that shortens the long paths in any of these texts. Paths that differ stay different. */
+export function createPathShortener(texts: readonly string[]): (text: string) => string {
+  const paths = [...new Set(texts.flatMap(splitWords).filter(isPath))];
+  if (paths.every(({ length }) => length <= maxPathLength)) return (text) => text;
+  const pathsBySegment = groupByEachKey(paths, (path) => [...new Set(path.split("/"))]);
+  const isShared = (segment: string): boolean => pathsBySegment.get(segment)?.length === paths.length;
+  const shortPaths = paths.map((path) => shortenPath(path, isShared));
+  if (new Set(shortPaths).size < paths.length) return (text) => text;
+  const shortByPath = new Map(paths.map((path, index) => [path, shortPaths[index]]));
+  return (text) =>
+    splitWords(text)
+      .map((word) => shortByPath.get(word) ?? word)
+      .join("");
+}
+
+export function shortenPaths(text: string): string {
+  return createPathShortener([text])(text);
+}
+
+/** Keeps the separators as words of their own. */
+function splitWords(text: string): readonly string[] {
+  return text.split(/([ :,()])/);
+}
+
+/** An object's `namespace/name` has one slash, and what remains of an address starts with one. */
+function isPath(word: string): boolean {
+  return !word.startsWith("/") && word.indexOf("/") < word.lastIndexOf("/");
+}
+
+/** Leaves out folders that tell no path from another: first those like "overlays", then from the left. */
+function shortenPath(path: string, isShared: (segment: string) => boolean): string {
+  const segments = path.split("/");
+  const folders = [...segments.keys()].slice(0, -1);
+  const isDispensable = (index: number): boolean => isShared(segments[index] ?? "");
+  const isGeneric = (index: number): boolean => ["overlays", "envs", "environments"].includes(segments[index] ?? "");
+  const omitted = new Set<number>();
+  let length = path.length;
+  for (const index of [...folders.filter(isGeneric), ...folders.filter((other) => !isGeneric(other))].filter(isDispensable)) {
+    if (length <= maxPathLength) break;
+    omitted.add(index);
+    length -= (segments[index] ?? "").length + (omitted.has(index - 1) ? 1 : -1);
+  }
+  return segments.flatMap((segment, index) => (omitted.has(index) ? (omitted.has(index - 1) ? [] : "…") : segment)).join("/");
+}

@@ -1,0 +1,29 @@
+/** A document that does not parse, as a failure of the apply. */
+
+import type { ManifestDocument, Range } from "../../../shared/manifest/model.ts";
+import { buildFails } from "../../checks/rules/public.ts";
+import { createUnitFinding } from "../builds/unitFindings.ts";
+import type { UnitFinding } from "../types/findings.ts";
+import type { LocatedSyntaxError } from "../types/plan.ts";
+
+/** Finds the error of a document that starts at this offset of its file. */
+export function locateSyntaxError({ kind, text, problems }: ManifestDocument, documentStart: number): LocatedSyntaxError | undefined {
+  const [problem] = problems;
+  if (kind !== "broken" || problem === undefined) return undefined;
+  const { start, end } = findWrittenLine(text, problem.range.start);
+  return { message: problem.message, range: { start: documentStart + start, end: documentStart + end } };
+}
+
+/** An error at the end of the text is shown on the last line that has any. */
+function findWrittenLine(text: string, offset: number): Range {
+  const lineEnd = text.indexOf("\n", offset);
+  const textUpToEnd = (lineEnd < 0 ? text : text.slice(0, lineEnd)).trimEnd();
+  const line = textUpToEnd.slice(textUpToEnd.lastIndexOf("\n") + 1).trimStart();
+  return { start: textUpToEnd.length - line.length, end: textUpToEnd.length };
+}
+
+/** `line` counts from 0. No setting lowers the finding, as none keeps the command line from reporting the error. */
+export function createSyntaxFinding(file: string, { message, range }: LocatedSyntaxError, line: number): UnitFinding | undefined {
+  const statement = { verdict: "fails", detail: `line ${line + 1} does not parse (${message})`, advice: "Correct its syntax" } as const;
+  return createUnitFinding({ rule: buildFails, file, range, ...statement }, { levels: {}, ignores: [] });
+}
