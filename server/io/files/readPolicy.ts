@@ -11,6 +11,7 @@ import { readlink } from "node:fs/promises";
 import path from "node:path";
 import { findRepositoryRoot, isWithin, listFolderAndAncestors, toSlashes } from "./findFiles.ts";
 import type { IsIgnored } from "./git/ignoredFiles.ts";
+import type { FindCrlfHandling } from "./git/lineEnds.ts";
 import { findMountedPath, findUnchangedDiskPath, findWorkingTree } from "./mounts.ts";
 import { toRelativePath } from "./paths.ts";
 import { findStats, getErrorCode, resolveRealPath, withDiskTimeout } from "./regularFile.ts";
@@ -27,6 +28,7 @@ export interface GitSource {
   readonly allowsLinksOut?: boolean;
   /** Absent if the deployer may get ignored files all the same, as from a branch to which a pipeline commits. */
   readonly isIgnored?: IsIgnored | undefined;
+  readonly findCrlfHandling?: FindCrlfHandling;
 }
 
 export interface ReadScope {

@@ -3,6 +3,7 @@
 import { getOrCompute } from "../../../shared/fieldpath/collections.ts";
 import { findLocalGit, type GitOptions } from "../files/git/git.ts";
 import { createIgnoreLookup, type IsIgnored } from "../files/git/ignoredFiles.ts";
+import { createLineEndLookup, type FindCrlfHandling } from "../files/git/lineEnds.ts";
 import { openRevision } from "../files/git/revision.ts";
 import { selectTagsInRange } from "./gitTags.ts";
 import type { RemoteSource, RemoteSourceResolver, SourceLookupResult } from "./model.ts";
@@ -13,6 +14,8 @@ export interface LocalRevisions extends RemoteSourceResolver {
   classifyRef(root: string, name: string): Promise<"branch" | "tag" | undefined>;
   /** False in an untrusted workspace. */
   readonly isIgnored: IsIgnored;
+  /** In an untrusted workspace every file is kept as it is. */
+  readonly findCrlfHandling: FindCrlfHandling;
   close(): void;
 }
 
@@ -46,6 +49,7 @@ export function createLocalRevisions(options: LocalRevisionOptions): (remote: Re
   const { env, getWorkspaceScope } = options;
   const holdRefs = createSharedValues<Refs>(() => undefined);
   const holdIgnoreLookup = createSharedValues<IsIgnored>(() => undefined);
+  const holdLineEndLookup = createSharedValues<FindCrlfHandling>(() => undefined);
   const holdRevision = createSharedValues<Awaited<ReturnType<typeof openRevision>>>((revision) => "close" in revision && revision.close());
 
   async function listTrustedRefs(root: string): Promise<Refs> {
@@ -72,7 +76,14 @@ export function createLocalRevisions(options: LocalRevisionOptions): (remote: Re
     }
 
     let ignoreLookup: Promise<IsIgnored> | undefined;
+    let lineEndLookup: Promise<FindCrlfHandling> | undefined;
     return {
+      async findCrlfHandling(file) {
+        const { repositoryRoots: roots, trusted } = getWorkspaceScope();
+        if (!trusted) return "kept";
+        lineEndLookup ??= holdLineEndLookup(String(options.getScanCount()), async () => createLineEndLookup({ roots, env }), releases);
+        return (await lineEndLookup)(file);
+      },
       async isIgnored(root, name) {
         const { repositoryRoots: roots, trusted } = getWorkspaceScope();
         if (!trusted) return false;

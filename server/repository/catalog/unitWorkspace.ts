@@ -22,6 +22,7 @@ import { markUnresolvedValues } from "../deployers/chartValues.ts";
 import type { UnitWorkspace } from "../deployers/discovery.ts";
 import { describeReadError } from "../render/kustomize/inputFiles.ts";
 import { toLocatedValue } from "../render/kustomize/sources.ts";
+import { hasLocalCrlf } from "../render/lineEnds.ts";
 import type { LocatedValue } from "../render/locatedValues.ts";
 import { RenderError, type RenderedObject, type Rendering, type RenderProblem } from "../render/model.ts";
 import { throwRenderError, throwRenderErrorAt, toReadProblem, toRenderProblem } from "../render/refusals.ts";
@@ -137,11 +138,18 @@ export function createUnitWorkspace(record: RenderRecord, inputs: UnitWorkspaceI
       record.isPinned = true;
     },
     markGitSource(source, lacksIgnored) {
-      record.gitSource = { ...source, isIgnored: lacksIgnored && !record.isSourceUncertain ? revisions.isIgnored : undefined };
+      record.gitSource = {
+        ...source,
+        isIgnored: lacksIgnored && !record.isSourceUncertain ? revisions.isIgnored : undefined,
+        // A download or a pinned revision is no working tree, and has the committed bytes already.
+        findCrlfHandling: async (file) => (isWithin(file, repository.top) ? revisions.findCrlfHandling(file) : "kept"),
+      };
     },
     reportOmission: (problem) => void record.omissionsByMessage.set(problem.message, problem),
     classifyRef: (name) => revisions.classifyRef(repository.top, name),
     readText: (file, root, requiredBy) => readText(file, { root, gitSource: record.gitSource, isOptional: !requiredBy }, requiredBy),
+    toDeployedText: async (file, text) =>
+      (await hasLocalCrlf(file, Buffer.from(text), record.gitSource)) ? text.replaceAll("\r\n", "\n") : text,
     exists: async (file) =>
       (open.has(file) || (await pathExists(file))) &&
       !(await isLackedByDeployer(file, { root: repository.top, gitSource: record.gitSource })),

@@ -48,6 +48,8 @@ export interface UnitWorkspace {
   assertReadable(target: string, repositoryRoot: string, field: LocatedValue, isOptional?: boolean): Promise<void>;
   /** Records that the files come from Git, which limits later reads. `lacksIgnored` is false if the deployer may get ignored files. */
   markGitSource(source: Omit<GitSource, "isIgnored">, lacksIgnored: boolean): void;
+  /** Gives the text of a file the line ends with which the deployer gets it from Git. */
+  toDeployedText(file: string, text: string): Promise<string>;
   /** The whole text of the file in which a value is written. */
   getFileText(locatedValue: LocatedValue): string;
   /** Finds an object that the declaring one refers to: in the parent units' builds, else as another unit builds it or a file has it. */

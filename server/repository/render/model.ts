@@ -192,10 +192,11 @@ const listSourceFiles = memoize(({ sources }: RenderedObject) => new Set(Array.f
 
 /**
  * Why rendering produced no result. `remote`, `plugin`, `helm`, `outside`, `tooLarge`, `broken`, `encrypted`: the input was refused without
- * running anything. `plugin` also stands for an option that is not modelled. `kubectl`: it is needed but missing or not allowed. `failed`: the renderer ran and reported an error.
+ * running anything. `plugin` also stands for an option that is not modelled. `unread`: a file that only the real apply has.
+ * `kubectl`: it is needed but missing or not allowed. `failed`: the renderer ran and reported an error.
  */
 export interface RenderProblem {
-  readonly code: "remote" | "plugin" | "helm" | "outside" | "tooLarge" | "broken" | "encrypted" | "kubectl" | "failed";
+  readonly code: "remote" | "plugin" | "helm" | "outside" | "tooLarge" | "broken" | "encrypted" | "unread" | "kubectl" | "failed";
   /** Set if the real tool fails too, whatever the unknown inputs are. Otherwise the problem is a gap. */
   readonly failure?: CertainFailure;
   /** The cause of the refusal, without a verdict such as "not checked". Each output format adds its own. */
@@ -237,6 +238,7 @@ export const gapCauseByRefusalCode: Readonly<Record<RenderProblem["code"], GapCa
   kubectl: "tool-missing",
   broken: "invalid-input",
   encrypted: "encrypted",
+  unread: "unknown-input",
   failed: "render-failed",
 };
 

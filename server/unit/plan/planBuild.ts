@@ -226,6 +226,7 @@ const nextStepByRefusalCode: Readonly<Record<RenderProblem["code"], string>> = {
   outside: renderYourselfAdvice,
   tooLarge: renderYourselfAdvice,
   kubectl: "Make the program available and check again",
+  unread: "Make sure that the file is there when you apply",
   encrypted: "Unlock it, or put encrypted files out of scope",
   broken: correctInputAdvice,
   failed: correctInputAdvice,

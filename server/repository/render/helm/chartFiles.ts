@@ -2,6 +2,7 @@
  * Reads the files of charts into memory, with their packed subcharts unpacked.
  * Invariant: only regular files are read that the read policy allows in the given root; unsaved texts win over the disk.
  */
+
 import path from "node:path";
 import { memoize } from "../../../../shared/fieldpath/collections.ts";
 import { createSemaphore } from "../../../io/async/public.ts";
@@ -18,6 +19,7 @@ import {
 } from "../../../io/files/public.ts";
 import { packTgzArchive, unpackTgzArchive } from "../../../io/remoteSources/public.ts";
 import { describeReadError } from "../kustomize/inputFiles.ts";
+import { hasLocalCrlf } from "../lineEnds.ts";
 import { RenderError, type RenderProblem } from "../model.ts";
 import { throwRenderError, toReadProblem } from "../refusals.ts";
 
@@ -26,6 +28,8 @@ export interface ChartFile {
   readonly file: string;
   readonly content: Buffer;
   readonly isPacked?: true;
+  /** Set if the deployer gets the file from Git with LF in place of CRLF. */
+  readonly hasLocalCrlf?: true;
 }
 
 /**
@@ -66,11 +70,16 @@ export function createChartReader(unsavedTexts: ReadonlyMap<string, string> = ne
   }
 
   async function readChartFile(file: string): Promise<ChartFile> {
+    const content = await readContent(file);
+    return (await hasLocalCrlf(file, content, gitSource)) ? { file, content, hasLocalCrlf: true } : { file, content };
+  }
+
+  async function readContent(file: string): Promise<Buffer> {
     const unsavedText = file.endsWith(".tgz") ? undefined : unsavedTexts.get(file);
-    if (unsavedText !== undefined) return { file, content: Buffer.from(unsavedText) };
+    if (unsavedText !== undefined) return Buffer.from(unsavedText);
     // Count the size before reading, since all files together may not fit into memory.
     countAgainstLimits(file, (await runDiskOperation(file, () => statPath(file))).size);
-    return { file, content: await readSemaphore.run(() => runDiskOperation(file, () => readRegularFile(file, maxBytes))) };
+    return readSemaphore.run(() => runDiskOperation(file, () => readRegularFile(file, maxBytes)));
   }
 
   async function readChart(location: string, root: string): Promise<ChartFiles> {

@@ -185,8 +185,8 @@ function collectSourceFileTexts({ chart, templates, layers }: Omit<HelmInputs, "
   return texts;
 }
 
-const hashChartFile: (file: ChartFile) => Buffer = memoize(({ file, content }) =>
-  createHash("sha256").update(`${file}\0`).update(content).digest(),
+const hashChartFile: (file: ChartFile) => Buffer = memoize(({ file, content, hasLocalCrlf }) =>
+  createHash("sha256").update(`${file}\0${hasLocalCrlf}\0`).update(content).digest(),
 );
 
 /** Hashes everything that a rendering depends on. That includes the positions of inline values, since source locations hold offsets. */

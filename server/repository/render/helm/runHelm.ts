@@ -6,10 +6,11 @@
 import { groupBy } from "../../../../shared/fieldpath/collections.ts";
 import { findTool } from "../../../io/files/public.ts";
 import { packTgzArchive } from "../../../io/remoteSources/public.ts";
+import { withLfLineEnds } from "../lineEnds.ts";
 import { describeProgramFailure, type IsolationOptions, runIsolated, withPrivateFolder } from "../runIsolated.ts";
 import { createCapabilityFlags, hideUnservedApiVersions } from "./capabilities.ts";
 import { type Chart, findTemplate } from "./chart.ts";
-import { getChartFileText, packSubcharts } from "./chartFiles.ts";
+import { type ChartFile, getChartFileText, packSubcharts } from "./chartFiles.ts";
 import { withHelmProgram } from "./helmVersion.ts";
 import { plansHooks } from "./hooks.ts";
 import type { HelmInputs, HelmResult, HelmRunChanges } from "./model.ts";
@@ -69,7 +70,7 @@ function createHelmInputFiles(
   for (const [name, file] of inputs.chart.files) {
     const fileEdits = editsByFile.get(name);
     if (!isValuesSchemaFile(name))
-      copies.set(`chart/${name}`, fileEdits === undefined ? file.content : editTemplate(getChartFileText(file), fileEdits));
+      copies.set(`chart/${name}`, toDeployedContent(file, fileEdits && editTemplate(getChartFileText(file), fileEdits)));
     else if (validatesSchema) copies.set(`chart/${name}`, makeOfflineSchema(file).text);
   }
   for (const { name, content } of inputs.layers) if (name !== stdinLayerName) copies.set(name, values?.get(name) ?? content);
@@ -77,6 +78,10 @@ function createHelmInputFiles(
   if (!isPassedAsArchive(inputs)) return new Map(files);
   const archive = packTgzArchive(new Map(files.filter(([name]) => name.startsWith("chart/"))));
   return new Map([...files.filter(([name]) => !name.startsWith("chart/")), ["chart.tgz", archive]]);
+}
+
+function toDeployedContent(file: ChartFile, content: string | Buffer = file.content): string | Buffer {
+  return file.hasLocalCrlf ? withLfLineEnds(content) : content;
 }
 
 /**
@@ -104,6 +109,6 @@ function separateCrdFiles(output: Buffer, chart: Chart): HelmResult {
       return { output: remainingOutput.toString("utf8"), crds: [...crds] };
     crds.add(getChartFileText(file));
     const bomLength = file.content.subarray(0, byteOrderMark.length).equals(byteOrderMark) ? byteOrderMark.length : 0;
-    remainingOutput = remainingOutput.subarray(Buffer.byteLength(header) + file.content.length - bomLength + 1);
+    remainingOutput = remainingOutput.subarray(Buffer.byteLength(header) + Buffer.byteLength(toDeployedContent(file)) - bomLength + 1);
   }
 }

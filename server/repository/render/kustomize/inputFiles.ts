@@ -16,6 +16,7 @@ import {
   readRegularFile,
   resolveRealPath,
 } from "../../../io/files/public.ts";
+import { hasLocalCrlf, withLfLineEnds } from "../lineEnds.ts";
 import {
   type LocatedValue,
   listFieldsAt,
@@ -72,7 +73,8 @@ export async function createKustomizeInputReader(
     const documents = isYaml ? parseInput(file, text) : [];
     for (const { value } of documents) totalValues += countExpandedYamlValues(value, maxExpandedValues - totalValues);
     if (totalValues >= maxExpandedValues) throwInputError("tooLarge", "with its aliases this file is too large", file);
-    return { file, content, text, documents };
+    const isConverted = !isYaml && (await hasLocalCrlf(file, content, gitSource));
+    return { file, content: isConverted ? withLfLineEnds(content) : content, text, documents };
   }
 
   return {

@@ -26,6 +26,7 @@ export interface KustomizeLayer {
 
 export interface ReferencedFile {
   readonly file: string;
+  /** What kustomize reads. Its line ends may differ from those of `text`. */
   readonly content: Buffer;
   readonly text: string;
   /** Empty unless kustomize reads the file as YAML. */

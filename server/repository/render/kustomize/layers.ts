@@ -36,6 +36,7 @@ import {
   type ReferencedFile,
 } from "./layerModel.ts";
 import { createRemoteResourceResolver, type RemoteResourceResolver } from "./remoteEntries.ts";
+import { isSecretInput, standInForSecretInput, type UnreadSecretInput } from "./secretInputs.ts";
 
 const maxLayers = 1_000;
 /** The bytes that each layer counts against the size limit, in addition to its files. */
@@ -51,6 +52,7 @@ interface UnresolvedLayer extends Omit<KustomizeLayer, "resources" | "components
   /** Why the first chart, or else the first resource, was omitted. */
   readonly leftOut: RenderError | undefined;
   readonly generatorGaps: readonly RenderProblem[];
+  readonly unreadSecretInputs: readonly UnreadSecretInput[];
 }
 
 export interface KustomizationTree {
@@ -59,6 +61,7 @@ export interface KustomizationTree {
   readonly leftOut: RenderError | undefined;
   /** What is missing because generator plugins are not run. */
   readonly generatorGaps: readonly RenderProblem[];
+  readonly unreadSecretInputs: readonly UnreadSecretInput[];
 }
 
 /** Supplies the inputs that are not plain files of the repository: remote entries and rendered Helm charts. */
@@ -111,7 +114,8 @@ export async function readKustomizationTree(
   const layers = [...unresolvedByFolder.values()];
   const generatorGaps = layers.flatMap((layer) => layer.generatorGaps).sort((a, b) => (a.file + a.message < b.file + b.message ? -1 : 1));
   const leftOut = layers.find((layer) => layer.leftOut !== undefined)?.leftOut;
-  return { root: assembleLayer(folder, []), files: inputReader.texts, leftOut, generatorGaps };
+  const unreadSecretInputs = layers.flatMap((layer) => layer.unreadSecretInputs).sort((a, b) => (a.marker < b.marker ? -1 : 1));
+  return { root: assembleLayer(folder, []), files: inputReader.texts, leftOut, generatorGaps, unreadSecretInputs };
 }
 
 /** Like `Promise.all`, but of several errors it gives the first in the list, not the fastest. */
@@ -249,9 +253,22 @@ function createLayerReader(options: KustomizeReadOptions, inputReader: Kustomize
         else generatedFiles.push(result);
     const resourceReferences = references.filter(({ role }) => role === "resource");
     const resources = resourceReferences.map((reference) => readResource(reference, folder).catch(toGap));
+    const unreadSecretInputs: UnreadSecretInput[] = [];
+    async function standInOrThrow(error: unknown, reference: PathReference): Promise<ReferencedFile> {
+      if (!isSecretInput(fields, reference.entry)) throw error;
+      const inputPath = await resolveReference(reference, folder);
+      // kustomize refuses a file outside of the folder, whether or not it exists.
+      if (!options.loadsOutsideRoot && !isWithin(inputPath, folder)) throw error;
+      const input = await standInForSecretInput(error, inputPath, reference.entry, { root: options.top, gitSource: options.gitSource });
+      unreadSecretInputs.push(input);
+      return input.standIn;
+    }
     const inputs = references
       .filter(({ role }) => role === "yaml" || role === "raw")
-      .map(async (reference) => [reference.path, await readInput(reference, folder)] as const);
+      .map(
+        async (reference) =>
+          [reference.path, await readInput(reference, folder).catch((error: unknown) => standInOrThrow(error, reference))] as const,
+      );
     await awaitInOrder<unknown>([...resources, ...inputs]);
     const parts = [...(await Promise.all(resources)), ...generatedFiles];
     for (const [index, { entry }] of resourceReferences.entries())
@@ -269,6 +286,7 @@ function createLayerReader(options: KustomizeReadOptions, inputReader: Kustomize
       folders,
       leftOut: [...generatedFiles, ...parts].find((part) => part instanceof RenderError),
       generatorGaps,
+      unreadSecretInputs,
     };
   };
 }

@@ -23,6 +23,7 @@ import { type KustomizeLayer, type KustomizeReadOptions, listKustomizeLayers } f
 import { type ExternalInputs, type KustomizationTree, readKustomizationTree } from "./layers.ts";
 import { extractTreeWithoutRemotes, listExternalReferences } from "./localPart.ts";
 import { createRemoteResourceResolver } from "./remoteEntries.ts";
+import { withUnknownSecretValues } from "./secretInputs.ts";
 import { mapFieldSourcesAsWritten } from "./sources.ts";
 
 export interface KustomizeRenderOptions extends KustomizeReadOptions, RenderContext, Omit<IsolationOptions, "signal"> {
@@ -41,14 +42,18 @@ export function createKustomizeRenderer(): Renderer<string, KustomizeRenderOptio
 
   async function renderTree(folder: string, options: KustomizeRenderOptions, external: ExternalInputs): Promise<Rendering> {
     const tree = await readKustomizationTree(folder, options, external);
-    const [firstGap] = tree.generatorGaps;
+    const { generatorGaps, unreadSecretInputs } = tree;
+    const firstGap = generatorGaps[0] ?? unreadSecretInputs[0]?.problem;
     if (firstGap === undefined) return buildTree(folder, options, tree);
-    // The build may fail only because a patch or replacement misses a generated object.
-    const rendering = await buildTree(folder, options, tree).catch((error: unknown) => {
-      if (error instanceof RenderError && error.refusal.code === "failed") throwRenderError(firstGap);
+    // The build may fail only because a patch or replacement misses a generated object or key.
+    const builtRendering = await buildTree(folder, options, tree).catch((error: unknown) => {
+      if (!(error instanceof RenderError) || error.refusal.code !== "failed") throw error;
+      if (generatorGaps.length > 0 || hasReplacements(tree.root)) throwRenderError(firstGap);
       throw error;
     });
-    return addRenderOmissions({ ...rendering, objects: markGeneratedReferences(rendering.objects) }, tree.generatorGaps);
+    const rendering = unreadSecretInputs.length === 0 ? builtRendering : withUnknownSecretValues(builtRendering, unreadSecretInputs);
+    if (generatorGaps.length === 0) return rendering;
+    return addRenderOmissions({ ...rendering, objects: markGeneratedReferences(rendering.objects) }, generatorGaps);
   }
 
   async function buildTree(
@@ -110,6 +115,10 @@ export function createKustomizeRenderer(): Renderer<string, KustomizeRenderOptio
       );
     },
   };
+}
+
+function hasReplacements(root: KustomizeLayer): boolean {
+  return [...listKustomizeLayers(root)].some(({ fields }) => fields.has("replacements") || fields.has("vars"));
 }
 
 /** Whether any local objects can be rendered without the remote resources. */

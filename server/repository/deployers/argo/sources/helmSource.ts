@@ -104,7 +104,8 @@ async function readFileParameters(request: SourceRenderRequest, folder: SourceFo
     const [name, pathField] = [stringAt(parameter.value, "name") ?? "", fieldAt(parameter, "path") ?? parameter];
     const location = await locateValuesFile(pathField, request, folder);
     const fileText = location && (await request.workspace.readText(location.file, location.top, pathField));
-    const locatedValues = fileText === undefined ? undefined : convertSetFlagToValues(name, fileText, pathField, true);
+    const deployedText = location && fileText !== undefined ? await request.workspace.toDeployedText(location.file, fileText) : undefined;
+    const locatedValues = deployedText === undefined ? undefined : convertSetFlagToValues(name, deployedText, pathField, true);
     values.push(
       ...(locatedValues
         ? readInlineValues(locatedValues, request.workspace)

@@ -1,0 +1,109 @@
+/**
+ * Builds without the files of a secretGenerator that are missing or that Git ignores: a script often fetches them just before the apply.
+ * Each gets a stand-in with a marker, which shows afterwards what depends on the file.
+ */
+import { createHash } from "node:crypto";
+import path from "node:path";
+import { appendToPointer } from "../../../../shared/fieldpath/jsonPointer.ts";
+import { asMap, isCollection, stringAt, type Value, valueAt } from "../../../../shared/fieldpath/value.ts";
+import type { UnknownTemplateInput } from "../../../../shared/ownership/renderFacts.ts";
+import { findReadRefusal, type GitSource, mayBeMissingOnlyHere } from "../../../io/files/public.ts";
+import { getFields, type LocatedValue, listItems, locateValueOnly } from "../locatedValues.ts";
+import { RenderError, type RenderedObject, type Rendering, type RenderProblem } from "../model.ts";
+import { addRenderOmissions } from "../refusals.ts";
+import { type KustomizationFields, listEntries, type ReferencedFile } from "./layerModel.ts";
+
+export interface UnreadSecretInput {
+  readonly standIn: ReferencedFile;
+  /** The key that the stand-in defines as an env file. */
+  readonly marker: string;
+  readonly problem: RenderProblem;
+}
+
+/** Whether an entry of a kustomization names a file of one of its secretGenerators. */
+export function isSecretInput(fields: KustomizationFields, entry: LocatedValue): boolean {
+  return listEntries(fields, "secretGenerator").some((generator) => {
+    const generatorFields = getFields(generator);
+    const entries = [...listItems(generatorFields.get("files")), ...listItems(generatorFields.get("envs")), generatorFields.get("env")];
+    return entries.some((candidate) => candidate?.node === entry.node);
+  });
+}
+
+/** Returns the stand-in for a file whose read failed with `error`. Rethrows unless the real apply may have the file. */
+export async function standInForSecretInput(
+  error: unknown,
+  file: string,
+  entry: LocatedValue,
+  scope: { readonly root: string; readonly gitSource: GitSource | undefined },
+): Promise<UnreadSecretInput> {
+  const { root, gitSource } = scope;
+  // A deployer that gets only what is committed fails without the file.
+  if (!(error instanceof RenderError) || gitSource?.isIgnored !== undefined) throw error;
+  const isMissing = error.refusal.failure?.missingPath === file;
+  const mayExistAtApply = isMissing
+    ? gitSource === undefined || (await mayBeMissingOnlyHere(file, root))
+    : (await findReadRefusal(file, scope).catch(() => undefined))?.cause === "ignored";
+  if (!mayExistAtApply) throw error;
+  // The marker must be the same in the base of a change, which lies in another folder.
+  const marker = `UNREAD_${createHash("sha256").update(path.relative(root, file)).digest("hex").slice(0, 16)}`;
+  const text = `${marker}=${marker}\n`;
+  const problem: RenderProblem = {
+    code: "unread",
+    // One wording for both causes, since a base and its head are compared by their messages.
+    message: `a generated Secret reads ${path.basename(file)}, which is missing or ignored by Git`,
+    kinds: ["Secret"],
+    ...locateValueOnly(entry),
+  };
+  return { standIn: { file, content: Buffer.from(text), text, documents: [] }, marker, problem };
+}
+
+/** Marks what depends on the stand-ins as unknown. A Secret whose name has a hash of its values is left out, since that name is wrong. */
+export function withUnknownSecretValues(rendering: Rendering, inputs: readonly UnreadSecretInput[]): Rendering {
+  const hashedSecrets = new Set<RenderedObject>();
+  const gaps: RenderProblem[] = [];
+  const unknownTextsByInput = new Map<UnreadSecretInput, readonly string[]>();
+  for (const input of inputs) {
+    const secrets = rendering.objects.filter(({ value }) => holdsStandIn(value, input) && /-[24-9bcdfghkmt]{10}$/.test(readName(value)));
+    for (const secret of secrets) hashedSecrets.add(secret);
+    if (secrets.length > 0) gaps.push(input.problem);
+    unknownTextsByInput.set(input, [input.marker, ...listEncodings(input), ...secrets.map(({ value }) => readName(value))]);
+  }
+
+  function markUnknownFields(object: RenderedObject): RenderedObject {
+    const unknownInputs: UnknownTemplateInput[] = [];
+    for (const [input, texts] of unknownTextsByInput) {
+      const fields = holdsStandIn(object.value, input) ? ["/data"] : listPointersToTexts(object.value, texts, "");
+      const name = `${path.basename(input.standIn.file)}, which is missing or ignored by Git`;
+      if (fields.length > 0)
+        unknownInputs.push({ name, fields, incomplete: [], nextStep: "Compare with kubectl diff once the file is there" });
+    }
+    if (unknownInputs.length === 0) return object;
+    const sources = new Map([...object.sources].filter(([, source]) => !inputs.some(({ standIn }) => standIn.file === source.file)));
+    return { ...object, sources, unknownInputs: [...(object.unknownInputs ?? []), ...unknownInputs] };
+  }
+
+  const objects = rendering.objects.filter((object) => !hashedSecrets.has(object)).map(markUnknownFields);
+  return addRenderOmissions({ ...rendering, objects }, gaps);
+}
+
+function readName(object: Value): string {
+  return stringAt(object, "metadata", "name") ?? "";
+}
+
+/** The values that a Secret gets from the stand-in: as a whole file, and as an env file. */
+function listEncodings({ standIn, marker }: UnreadSecretInput): readonly string[] {
+  return [standIn.content, Buffer.from(marker)].map((content) => content.toString("base64"));
+}
+
+function holdsStandIn(object: Value, input: UnreadSecretInput): boolean {
+  if (stringAt(object, "kind") !== "Secret") return false;
+  const encodings = listEncodings(input);
+  // kustomize breaks long base64 values into lines.
+  return [...asMap(valueAt(object, "data")).values()].some((value) => encodings.includes(String(value).replaceAll("\n", "")));
+}
+
+function listPointersToTexts(value: Value, texts: readonly string[], pointer: string): readonly string[] {
+  if (isCollection(value))
+    return [...value.entries()].flatMap(([key, child]) => listPointersToTexts(child, texts, appendToPointer(pointer, String(key))));
+  return typeof value === "string" && texts.some((text) => value.includes(text)) ? [pointer] : [];
+}
