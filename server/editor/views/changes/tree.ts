@@ -78,8 +78,7 @@ export function buildChangesTree(changes: Changes, unsavedFiles: readonly string
   const verdict = noteUnsavedFiles(describeVerdict(changes, causedPlans, notChecked.length), changes, unsavedFiles);
   const units = shortenLabels(causedPlans.flatMap(buildUnitNode));
   const isStatedByRows = verdict.outcome === "fail" ? harms.length > 0 : isOnlyCount(verdict, notChecked.length);
-  // The total of several units is a fact of its own.
-  const isStatedElsewhere = units.length === 1 || (units.length === 0 && isStatedByRows);
+  const isStatedElsewhere = units.length === 0 ? isStatedByRows : units.length <= maxUncountedRows;
   const base = `since ${formatList([...new Set(comparisons.map(({ ref }) => ref))])}`;
   // A row that comes and goes with each keystroke would move the others.
   const header = [base, ...(isOutdated && isStatedElsewhere ? [checkingNode.label] : listPlaces(plans, isSimulated))].join(" · ");
