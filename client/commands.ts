@@ -25,6 +25,7 @@ import type { ConnectionStore } from "./connections.ts";
 import { getParamsAtCursor, isSyncedWithServer } from "./documents.ts";
 import { explainWrite } from "./explainWrite.ts";
 import { type FeatureHost, runAtObject } from "./feature.ts";
+import { saveIfHidden } from "./fixes/editedFiles.ts";
 import type { LiveObjectViewer } from "./liveObjects.ts";
 import { showMenu } from "./menu.ts";
 import { confirm, escapeUiText, notify } from "./plainText.ts";
@@ -90,7 +91,8 @@ async function applyFix(host: FeatureHost, params: ApplyFixParams): Promise<void
 }
 
 /** Copies a fix's command to the clipboard without running it. */
-async function copyFixCommand({ text, runsBeforeApply, preview }: CopyToClipboardParams): Promise<void> {
+async function copyFixCommand({ text, runsBeforeApply, preview, editedUris = [] }: CopyToClipboardParams): Promise<void> {
+  await saveIfHidden(editedUris);
   const detail = preview?.sentences.map((sentence) => `${sentence}.`).join("\n\n");
   if (preview !== undefined && !(await confirm(preview.title, detail ?? "", "Copy Command"))) return;
   await vscode.env.clipboard.writeText(text);

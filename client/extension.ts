@@ -11,7 +11,8 @@ import { registerExplainError } from "./explain/applyError.ts";
 import { registerLiveObjectCommands } from "./explain/namedObject.ts";
 import type { FeatureHost } from "./feature.ts";
 import { registerFetchConsent } from "./fetchConsent.ts";
-import { registerFixCommands } from "./fixes/removeUnowned.ts";
+import { createEditsDiff } from "./fixes/editsDiff.ts";
+import { registerFixPreviews } from "./fixes/fixPreview.ts";
 import { createLiveObjectViewer } from "./liveObjects.ts";
 import { registerMigrationPreviews } from "./migration.ts";
 import { createManagerColors } from "./owners/colors.ts";
@@ -19,6 +20,8 @@ import { registerOwnerDecorations } from "./owners/decorations.ts";
 import { registerConflictChoices } from "./preview/choices.ts";
 import { createDiffView } from "./preview/diffView.ts";
 import { registerApplyPreviews } from "./preview/previews.ts";
+import { registerFieldCommands } from "./review/fieldCommands.ts";
+import { registerReview } from "./review/review.ts";
 import { registerSample } from "./sample.ts";
 import type { LanguageServerProxy } from "./server.ts";
 import { registerStartTriggers } from "./startTriggers.ts";
@@ -57,6 +60,7 @@ export function activate(context: vscode.ExtensionContext): void {
 
   const liveObjects = createLiveObjectViewer(host);
   const diffView = createDiffView(host);
+  const editsDiff = createEditsDiff(host);
   const colors = createManagerColors(context.workspaceState);
   const previews = registerApplyPreviews(host, diffView);
   register(registerSample(context), registerChooseBase());
@@ -66,7 +70,9 @@ export function activate(context: vscode.ExtensionContext): void {
   registerExplainError(host);
   registerLiveObjectCommands(host, liveObjects);
   registerChangesView(host, registerUnits(host, previews, liveObjects), colors);
-  registerFixCommands(host);
+  registerFixPreviews(host, editsDiff);
+  registerReview(host, editsDiff);
+  registerFieldCommands(host, diffView);
   registerOwnerDecorations(host, colors);
 
   registerStartTriggers(host, {

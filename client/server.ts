@@ -28,9 +28,11 @@ import {
   visibleDocumentsNotification,
   workspaceTrustedNotification,
 } from "../shared/messages.ts";
+import { compareFieldCommand, resolveFieldCommand, reviewCommand } from "../shared/protocol/review.ts";
 import { checkProgressNotification } from "../shared/protocol/units.ts";
 import { supportedLanguageIds } from "./documents.ts";
 import type { FeatureHost } from "./feature.ts";
+import { saveIfHidden } from "./fixes/editedFiles.ts";
 import { findManifestOfLiveObject, type LiveObjectViewer } from "./liveObjects.ts";
 import { createRedactedTraceChannel } from "./plainText.ts";
 import { registerStatusBarItem } from "./statusBar.ts";
@@ -99,8 +101,12 @@ export function startServer(
           return report;
         },
         workspace: {
-          handleApplyEdit: async (params, next) =>
-            (await applyEditInEditor(client, params)) ?? next(params, new vscode.CancellationTokenSource().token),
+          async handleApplyEdit(params, next) {
+            const result = (await applyEditInEditor(client, params)) ?? (await next(params, new vscode.CancellationTokenSource().token));
+            const changes = params.edit.documentChanges?.filter(TextDocumentEdit.is) ?? [];
+            if ("applied" in result && result.applied) await saveIfHidden(changes.map(({ textDocument }) => textDocument.uri));
+            return result;
+          },
           async configuration({ items }, token, next) {
             const sections = await next({ items }, token);
             if (!Array.isArray(sections)) return sections;
@@ -112,7 +118,20 @@ export function startServer(
           },
         },
       },
-      markdown: { isTrusted: { enabledCommands: [openLiveObjectCommand, applyFixCommand, dryRunCommand, refreshCommand, connectCommand] } },
+      markdown: {
+        isTrusted: {
+          enabledCommands: [
+            openLiveObjectCommand,
+            applyFixCommand,
+            dryRunCommand,
+            refreshCommand,
+            connectCommand,
+            resolveFieldCommand,
+            compareFieldCommand,
+            reviewCommand,
+          ],
+        },
+      },
     },
   );
 

@@ -330,6 +330,8 @@ export interface CopyToClipboardParams {
   readonly text: string;
   /** Set if a file was edited too, and applying it without this command would reset a field. */
   readonly runsBeforeApply?: boolean;
+  /** See `saveEditedCommand`. */
+  readonly editedUris?: readonly string[] | undefined;
   /** What the command leads to, which the user confirms before it is copied. */
   readonly preview?: { readonly title: string; readonly sentences: readonly string[] };
 }
@@ -353,10 +355,6 @@ export interface PreviewFixesParams {
   readonly version: number;
   /** The edits to preview, in text order and without overlaps. */
   readonly edits: readonly { readonly range: TextRange; readonly newText: string }[];
-  /** The edits of other files, which are written in the same undo step. `text` is what they apply to. */
-  readonly furtherFiles?: readonly (Pick<PreviewFixesParams, "uri" | "edits"> & { readonly text: string })[];
-  /** The command to copy once the edits are written. */
-  readonly copies?: string;
 }
 
 export interface InitializationOptions {

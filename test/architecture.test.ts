@@ -26,7 +26,8 @@ const mayImport: Record<string, readonly string[]> = {
   "shared/ownership/": ["shared/"],
   "shared/changeBase.ts": [],
   "shared/messages.ts": [],
-  "shared/protocol/": ["shared/messages.ts"],
+  "shared/intents.ts": [],
+  "shared/protocol/": ["shared/intents.ts", "shared/messages.ts"],
   "shared/settings.ts": [],
   "server/io/": ["shared/", "node:", "lru-cache", "socks", "semver/functions/"],
   "server/checks/": ["shared/", "server/io/cluster/ports.ts", "server/io/files/processDigest.ts", "diff"],
@@ -37,6 +38,8 @@ const mayImport: Record<string, readonly string[]> = {
   "server/cli/": [...belowFrontEnds, "diff"],
   "client/": [
     "shared/changeBase.ts",
+    "shared/fieldpath/collections.ts",
+    "shared/intents.ts",
     "shared/messages.ts",
     "shared/protocol/",
     "shared/settings.ts",

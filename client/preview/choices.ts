@@ -1,8 +1,9 @@
-/** Offers the ways to resolve each conflict in an apply preview, both as code lenses and as a quick pick for keyboard use. */
+/** Offers the resolutions of each conflict in an apply preview, as code lenses and as a quick pick for keyboard use. Each opens the review. */
 import path from "node:path";
 import * as vscode from "vscode";
-import { type CopyToClipboardParams, copyToClipboardCommand } from "../../shared/messages.ts";
-import { chooseResolutionRequest, type ObjectDiff, type PreviewProblem } from "../../shared/protocol/preview.ts";
+import { formatOfferLabel, type Intent } from "../../shared/intents.ts";
+import type { ObjectDiff, PreviewProblem } from "../../shared/protocol/preview.ts";
+import { type ReviewScope, reviewCommand } from "../../shared/protocol/review.ts";
 import { revealSource } from "../documents.ts";
 import type { FeatureHost } from "../feature.ts";
 import { escapeUiText, notify } from "../plainText.ts";
@@ -19,52 +20,10 @@ interface PreviewConflict {
 }
 
 export function registerConflictChoices(host: FeatureHost, previews: ApplyPreviews): void {
-  /** The URIs of the files edited by conflict resolutions, keyed by preview ID. */
-  const editedUrisByPreview = new Map<string, readonly string[]>();
   let lastConflictKey: string | undefined;
-
-  function listUnsavedSourceFiles({ id, target }: OpenPreview): readonly vscode.TextDocument[] {
-    const uris = [target.uri, ...(editedUrisByPreview.get(id) ?? [])].map((uri) => vscode.Uri.parse(uri).toString());
-    return vscode.workspace.textDocuments.filter(({ uri, isDirty, isUntitled }) => isDirty && !isUntitled && uris.includes(uri.toString()));
-  }
-
-  async function applyResolution({ preview, diff, problem }: PreviewConflict, title: string): Promise<void> {
-    const result = await host.request(chooseResolutionRequest, { target: preview.target, diff: diff.id, problem: problem.id, title });
-    if ("problem" in result) void notify(`${result.problem}.`);
-    if ("copies" in result) {
-      const params: CopyToClipboardParams = {
-        text: result.copies,
-        runsBeforeApply: "edited" in result,
-        ...("preview" in result && { preview: result.preview }),
-      };
-      await vscode.commands.executeCommand(copyToClipboardCommand, params);
-    }
-    if ("edited" in result) editedUrisByPreview.set(preview.id, [...(editedUrisByPreview.get(preview.id) ?? []), ...result.edited]);
-    if ("warning" in result) vscode.window.setStatusBarMessage(`$(warning) ${escapeUiText(result.warning)}`, 15_000);
-    await previews.refresh();
-  }
 
   async function saveSourceFiles(preview = previews.list().find(isPreviewFocused)): Promise<void> {
     for (const document of preview === undefined ? [] : listUnsavedSourceFiles(preview)) await document.save();
-  }
-
-  async function offerResolutions(conflict: PreviewConflict): Promise<void> {
-    const { preview, diff, problem } = conflict;
-    const saveRow = {
-      label: "$(save) Save the source",
-      description: "a force command needs saved files",
-      run: () => saveSourceFiles(preview),
-    };
-    const rows = [
-      ...problem.choices.map(({ title }) => ({ label: escapeUiText(title), run: () => applyResolution(conflict, title) })),
-      ...(listUnsavedSourceFiles(preview).length > 0 ? [saveRow] : []),
-      { label: "$(go-to-file) Go to the source line", run: () => revealSource(problem.source) },
-    ];
-    const pickedRow = await vscode.window.showQuickPick(rows, {
-      title: escapeUiText(diff.title),
-      placeHolder: escapeUiText(problem.message),
-    });
-    await pickedRow?.run();
   }
 
   async function offerNextConflict(): Promise<void> {
@@ -83,7 +42,7 @@ export function registerConflictChoices(host: FeatureHost, previews: ApplyPrevie
     const preview = diffSide?.side === "after" ? previews.find(diffSide.tabId) : undefined;
     const diff = preview?.diffs.find(({ id }) => id === diffSide?.diffId);
     if (preview === undefined || diff === undefined) return [];
-    const lenses = (diff.problems ?? []).flatMap((problem) => toResolutionLenses({ preview, diff, problem }));
+    const lenses = (diff.problems ?? []).flatMap((problem) => toResolutionLenses(problem));
     const unsavedFileNames = listUnsavedSourceFiles(preview).map((document) => path.basename(document.fileName));
     if (unsavedFileNames.length === 0) return lenses;
     const title = `$(save) Save ${escapeUiText(unsavedFileNames.join(", "))}`;
@@ -94,9 +53,7 @@ export function registerConflictChoices(host: FeatureHost, previews: ApplyPrevie
     void vscode.commands.executeCommand("setContext", "fieldOwnership.showsPreview", previews.list().some(isPreviewFocused));
   host.register(
     vscode.languages.registerCodeLensProvider({ scheme: diffScheme }, { provideCodeLenses, onDidChangeCodeLenses: previews.onDidChange }),
-    vscode.commands.registerCommand(chooseResolutionCommand, (conflict: PreviewConflict, title?: string) =>
-      title === undefined ? offerResolutions(conflict) : applyResolution(conflict, title),
-    ),
+    vscode.commands.registerCommand(chooseResolutionCommand, chooseResolution),
     vscode.commands.registerCommand(saveSourceFilesCommand, saveSourceFiles),
     vscode.commands.registerCommand("fieldOwnership.nextConflict", offerNextConflict),
     previews.onDidChange(updateContextKey),
@@ -105,18 +62,48 @@ export function registerConflictChoices(host: FeatureHost, previews: ApplyPrevie
   );
 }
 
-function toResolutionLenses(conflict: PreviewConflict): readonly vscode.CodeLens[] {
-  const { line, choices } = conflict.problem;
-  if (choices.length === 0) return [];
-  const range = new vscode.Range(line, 0, line, 0);
-  const commands: vscode.Command[] = choices.flatMap(({ title, label }) =>
-    label === undefined
-      ? []
-      : { title: escapeUiText(label), tooltip: title, command: chooseResolutionCommand, arguments: [conflict, title] },
+function listUnsavedSourceFiles({ target }: OpenPreview): readonly vscode.TextDocument[] {
+  const sourceUri = vscode.Uri.parse(target.uri).toString();
+  return vscode.workspace.textDocuments.filter(({ uri, isDirty, isUntitled }) => isDirty && !isUntitled && uri.toString() === sourceUri);
+}
+
+/** Goes to the source line, where the quick fixes are. With an intent, it also opens the review. */
+async function chooseResolution({ source, contested }: PreviewProblem, intent?: Intent): Promise<void> {
+  await revealSource(source);
+  if (contested === undefined || intent === undefined) return;
+  const { unitName, field } = contested;
+  const scope: ReviewScope = { uri: vscode.Uri.parse(source.uri).toString(), focus: { unitName, field }, choices: { [field]: intent } };
+  await vscode.commands.executeCommand(reviewCommand, scope);
+}
+
+async function offerResolutions({ diff, problem }: PreviewConflict): Promise<void> {
+  const offers = problem.contested?.offers ?? [];
+  const rows = [
+    ...offers.map((offer) => ({
+      label: escapeUiText(formatOfferLabel({ ...offer, needsReview: true }, offer.title)),
+      intent: offer.intent,
+    })),
+    { label: "$(go-to-file) Go to the source line", intent: undefined },
+  ];
+  const pickedRow = await vscode.window.showQuickPick(rows, {
+    title: escapeUiText(diff.title),
+    placeHolder: escapeUiText(problem.message),
+  });
+  if (pickedRow !== undefined) await chooseResolution(problem, pickedRow.intent);
+}
+
+function toResolutionLenses(problem: PreviewProblem): readonly vscode.CodeLens[] {
+  const range = new vscode.Range(problem.line, 0, problem.line, 0);
+  const commands = (problem.contested?.offers ?? []).map(
+    (offer): vscode.Command => ({
+      title: formatOfferLabel({ ...offer, needsReview: false }),
+      tooltip: offer.title,
+      command: chooseResolutionCommand,
+      arguments: [problem, offer.intent],
+    }),
   );
-  return [...commands, { title: "More…", command: chooseResolutionCommand, arguments: [conflict] }].map(
-    (command) => new vscode.CodeLens(range, command),
-  );
+  if (commands.length === 0) commands.push({ title: "Go to the source line", command: chooseResolutionCommand, arguments: [problem] });
+  return commands.map((command) => new vscode.CodeLens(range, command));
 }
 
 function revealConflict({ preview, diff, problem }: PreviewConflict): void {

@@ -26,8 +26,6 @@ export interface ApplyPreviews {
   /** The source files of the previews that are on screen. */
   listVisibleSources(): readonly vscode.Uri[];
   find(id: string): OpenPreview | undefined;
-  /** Updates the visible previews and their lenses now. */
-  refresh(): Promise<void>;
   readonly onDidChange: vscode.Event<void>;
 }
 
@@ -93,7 +91,7 @@ export function registerApplyPreviews(host: FeatureHost, view: DiffView): ApplyP
     changeEmitter.fire();
   }
 
-  async function refresh(isCurrent: () => boolean = () => true): Promise<void> {
+  async function refresh(isCurrent: () => boolean): Promise<void> {
     for (const preview of list().filter(isPreviewVisible)) await refreshPreview(preview, isCurrent);
   }
 
@@ -111,10 +109,6 @@ export function registerApplyPreviews(host: FeatureHost, view: DiffView): ApplyP
     list,
     listVisibleSources: () => list().flatMap((preview) => (isPreviewVisible(preview) ? vscode.Uri.parse(preview.target.uri) : [])),
     find: (id) => previewsById.get(id),
-    refresh() {
-      for (const { target } of previewsById.values()) shownStateByTarget.delete(target);
-      return refresh();
-    },
     onDidChange: changeEmitter.event,
   };
 }

@@ -1,14 +1,17 @@
 /** What `fix --unowned` prints below its diff. */
+
+import { formatObjectKey } from "../../shared/ownership/words.ts";
 import { describeWhatNewClusterLacks } from "../checks/fixes/public.ts";
+import { composeResolutionTitle } from "../unit/queries/public.ts";
 import type { FileRewrite } from "../unit/types/public.ts";
 import type { PlanRun } from "./model.ts";
 
 export function describeUnownedFields({ plans, getFileName }: PlanRun, rewrites: readonly FileRewrite[]): readonly string[] {
-  const resolutions = plans.flatMap((plan) => plan.rewrites ?? []).flatMap(({ unowned }) => unowned?.resolutions ?? []);
-  const resolvedIds = new Set(resolutions.flatMap(({ state, object, fieldId }) => (state === "ticked" ? `${object} ${fieldId}` : [])));
+  const disputes = plans.flatMap((plan) => plan.rewrites ?? []).flatMap(({ unowned }) => unowned?.disputes ?? []);
+  const resolvedIds = new Set(disputes.filter(({ finding }) => finding.dispute.chosen !== undefined).map(({ fieldId }) => fieldId));
   return rewrites.flatMap(({ file, fields }) => {
     const keptFieldNotes = fields
-      .filter(({ id, object, state }) => state !== "ticked" && !resolvedIds.has(`${object} ${id}`))
+      .filter(({ id, state }) => state !== "ticked" && !resolvedIds.has(id))
       .map(({ name, object, reason }) => `kept ${name} of ${object}: ${reason}`);
     // The diff of a values file hides the values, since any of them may be a secret.
     const editNotes = fields.flatMap(({ state, name, object, instruction }) =>
@@ -41,13 +44,14 @@ export function describeUnitOutcomes({ plans, getFileName }: PlanRun, postponedR
     if (rewrites.some((rewrite) => postponedRewrites.includes(rewrite))) return [];
     return rewrites.flatMap(({ unowned }) => {
       if (unowned === undefined) return [];
-      const { resolutions, verdict, file } = unowned;
-      const resolutionNotes = resolutions.flatMap(({ state, name, object, title, reason }) => {
-        if (state === "unticked") return [];
-        return state === "ticked" ? `${object}: ${title}` : `could not write the live ${name} of ${object}: ${reason}`;
+      const { disputes, verdict, file } = unowned;
+      const resolutionNotes = disputes.flatMap(({ finding: { object, dispute } }) => {
+        // The notes about the fields name what is left to its owner.
+        const resolution = dispute.resolutions.find(({ intent }) => intent === dispute.chosen && intent !== "leave");
+        return resolution === undefined ? [] : `${formatObjectKey(object)}: ${composeResolutionTitle(resolution)}`;
       });
-      const hasChoice = resolutions.some(({ fieldId }) => resolutions.every((row) => row.fieldId !== fieldId || row.state === "unticked"));
-      const advice = verdict.outcome === "fails" && hasChoice ? ". To take a live value, use --keep-live PATH" : "";
+      const hasChoice = disputes.some(({ finding }) => finding.dispute.chosen === undefined);
+      const advice = verdict.outcome === "fails" && hasChoice ? ". To choose for each, use kubectl ownership resolve" : "";
       return [...resolutionNotes, verdict.text + advice].map((line) => (file === undefined ? line : `${getFileName(file)}: ${line}`));
     });
   });

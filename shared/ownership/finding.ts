@@ -1,5 +1,6 @@
 import type { ManagedFieldsEntry, PredictionCertainty } from "../apply/model.ts";
 import type { FieldPath } from "../fieldpath/pathElement.ts";
+import type { ContestedField } from "../intents.ts";
 import type { ObjectKey, Range } from "../manifest/model.ts";
 import type { CommandEffect } from "./commandEffect.ts";
 
@@ -73,6 +74,8 @@ export interface FindingStatement {
   readonly removalResult?: string | undefined;
   /** Set if the advice is printed from the finding's resolutions, so that a later stage may print it again from what it knows of them. */
   readonly isFromResolutions?: true | undefined;
+  /** Set for a finding about another manager's field. Its offers are not simulated yet. */
+  readonly contested?: ContestedField | undefined;
   /** The managers whose role is unknown or only guessed, where that may be why nothing is recommended. */
   readonly unknownManagers?: readonly string[] | undefined;
   /** The name of the overlay or Helm release whose apply the finding is about. */
@@ -117,7 +120,7 @@ export interface PatchCommand {
 
 export type Advice = Pick<
   FindingStatement,
-  "advice" | "adviceWithoutForce" | "removalResult" | "command" | "isFromResolutions" | "unknownManagers"
+  "advice" | "adviceWithoutForce" | "removalResult" | "command" | "isFromResolutions" | "contested" | "unknownManagers"
 >;
 
 /** The sentence that gives a command where there is no copy action. */

@@ -1,5 +1,8 @@
 /** Messages for the Preview Apply command, which shows diffs between live objects and their predicted state after the apply. */
-import type { CopyToClipboardParams, LiveObjectUnavailable, RequestType, TextPosition, TextRange } from "../messages.ts";
+
+import type { Offer } from "../intents.ts";
+import type { LiveObjectUnavailable, RequestType, TextPosition, TextRange } from "../messages.ts";
+import type { ReviewFocus } from "./review.ts";
 
 /** The Preview Apply command. Its optional argument is a `PreviewTarget`; the default is the apply unit of the active editor. */
 export const previewApplyCommand = "fieldOwnership.previewApply";
@@ -45,30 +48,11 @@ export interface PreviewProblem {
   readonly line: number;
   readonly message: string;
   readonly source: FileLocation;
-  /**
-   * The ways to resolve the problem. `title` identifies a choice; `label` is its short form, absent for choices that appear only in a menu.
-   */
-  readonly choices: readonly { readonly title: string; readonly label?: string }[];
+  /** Set for a contested field, whose resolutions open the review. */
+  readonly contested?: ReviewFocus & { readonly offers: readonly Offer[] };
 }
 
 export interface FileLocation {
   readonly uri: string;
   readonly range: TextRange;
 }
-
-/**
- * Carries out the user's choice for a problem in the preview, if it is still offered: edits the source file, or returns a command to copy.
- */
-export const chooseResolutionRequest: RequestType<ChooseResolutionParams, ChooseResolutionResult> = "fieldOwnership/choose";
-
-export interface ChooseResolutionParams {
-  readonly target: PreviewTarget;
-  readonly diff: string;
-  readonly problem: string;
-  readonly title: string;
-}
-
-export type ChooseResolutionResult =
-  | { readonly edited: readonly string[]; readonly copies?: string; readonly warning?: string }
-  | ({ readonly copies: string } & Pick<CopyToClipboardParams, "preview">)
-  | { readonly problem: string };

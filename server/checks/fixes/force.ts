@@ -92,15 +92,25 @@ function listConflicts({ objects }: Pick<SavedFile, "objects">): readonly FieldC
  * fields.
  */
 function composeForcedApply(file: SavedFile): readonly [noun: "command" | "flag", copies: string] | undefined {
-  const [firstSnapshot] = file.objects;
-  if (firstSnapshot === undefined || !firstSnapshot.applier.decided) return undefined;
-  const { manager } = firstSnapshot.applier;
-  if (!file.objects.every((snapshot) => isCompleteKubectlApply(snapshot, manager)) || file.objects.some(hasAutoscaledConflict))
-    return undefined;
+  if (!isAppliedWholeByKubectl(file) || file.objects.some(hasAutoscaledConflict)) return undefined;
   if (file.objects.every(({ live }) => "source" in live && live.source.from === "file")) return forceFlag;
-  const target = findCommonKubectlTarget(file.objects);
-  const command = target && composeApplyCommand(target, { manager, force: true, source: file.source });
+  const command = composeForcedKubectlApply(file);
   return command === undefined ? undefined : ["command", command];
+}
+
+function isAppliedWholeByKubectl({ objects }: SavedFile): boolean {
+  const applier = objects[0]?.applier;
+  if (!applier?.decided || getForceConflictsOption(applier.manager)?.tool !== "kubectl") return false;
+  return objects.every((snapshot) => isCompleteKubectlApply(snapshot, applier.manager));
+}
+
+/** The line that applies the file with force, as its own manager. Undefined if it would remove fields, or if the cluster is not known. */
+export function composeForcedKubectlApply(file: SavedFile): string | undefined {
+  const applier = file.objects[0]?.applier;
+  const target = isAppliedWholeByKubectl(file) ? findCommonKubectlTarget(file.objects) : undefined;
+  return target && applier?.decided
+    ? composeApplyCommand(target, { manager: applier.manager, force: true, source: file.source })
+    : undefined;
 }
 
 /** Whether kubectl applies the file as this manager, and the file contains everything the manager applies to the object. */

@@ -6,6 +6,7 @@ export type { FindingToFix, Fix, OfferedFix, SavedFile } from "./fix.ts";
 export { resolutionFixIds } from "./fix.ts";
 export { fixAll } from "./fixAll.ts";
 export { listHoverLinkFixes, listSimulatedFixes } from "./fixes.ts";
+export { composeForcedKubectlApply } from "./force.ts";
 export { type LiveField, listKeepableHandEdits, type OmittedField, selectLiveFields } from "./keepLive/liveFields.ts";
 export { isPathNamed } from "./keepLive/namedPaths.ts";
 export {

@@ -1,12 +1,13 @@
 /** Prints a dispute's proposals as quick fixes. A proposal that needs rendering, such as an ignore rule, is added in server/unit/queries. */
 
 import type { Value } from "../../../shared/fieldpath/value.ts";
+import type { Intent } from "../../../shared/intents.ts";
 import { findNotationDifferences } from "../../../shared/ownership/compareValues.ts";
 import type { Snapshot } from "../../../shared/ownership/snapshot.ts";
 import { compareCollections } from "../../../shared/ownership/text/changeText.ts";
 import { formatCount, formatList, formatShortValue } from "../../../shared/ownership/words.ts";
 import { findDispute } from "../resolutions/dispute.ts";
-import type { ApplyOption, Dispute, Intent, LiveChange, Proposal } from "../resolutions/model.ts";
+import type { ApplyOption, Dispute, LiveChange, Proposal } from "../resolutions/model.ts";
 import { listProposals } from "../resolutions/proposals.ts";
 import { isSameValue, isSpecificToLiveObject, recommendIntent } from "../resolutions/recommendation.ts";
 import { describeOption, withApplyOptions } from "../resolutions/steps.ts";

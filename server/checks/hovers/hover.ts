@@ -31,8 +31,8 @@ export interface Hover {
   readonly findings: readonly Finding[];
 }
 
-/** What a user may want to do from a hover, besides the fixes of its findings. */
-export type HoverAction = "allFields" | "verify" | "refresh" | "connect";
+/** What a user may want to do from a hover, besides the fixes of its findings. `resolve` stands for the resolutions of a contested field. */
+export type HoverAction = "resolve" | "allFields" | "verify" | "refresh" | "connect";
 
 /** The maximum number of hover lines, excluding the line of links. */
 const maxHoverLines = 3;
@@ -60,7 +60,8 @@ export function buildHover(
     ...buildHoverLines(snapshot, hoveredField, fieldFindings, request),
   ].slice(0, sharedTextPaths.length > 0 ? maxHoverLines - 1 : maxHoverLines);
   if (sharedTextPaths.length > 0) lines.push(`The same text is used for ${formatList(sharedTextPaths)}`);
-  const actions = selectHoverActions(snapshot, isIdentityFieldPath(path) ? "object" : "field");
+  const actions = [...selectHoverActions(snapshot, isIdentityFieldPath(path) ? "object" : "field")];
+  if (fieldFindings.some(({ contested }) => contested !== undefined)) actions.unshift("resolve");
   const range = findHoverRange(object, kind.type, hoveredField, document.text);
   return { range, markdown: lines.join("  \n"), actions, findings: fieldFindings };
 }

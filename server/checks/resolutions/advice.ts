@@ -6,6 +6,7 @@
 import { equalValues } from "../../../shared/fieldpath/compare.ts";
 import { fieldPath, isAtOrBelow } from "../../../shared/fieldpath/pathElement.ts";
 import { hasChildren, isCollection } from "../../../shared/fieldpath/value.ts";
+import type { Intent } from "../../../shared/intents.ts";
 import type { Advice } from "../../../shared/ownership/finding.ts";
 import { attributeCollectionChanges } from "../../../shared/ownership/mergeBase.ts";
 import { isAppliersSecondaryEntry, isEntryOfApplier } from "../../../shared/ownership/owners.ts";
@@ -24,7 +25,8 @@ import { planRetirement } from "../rules/retirement/planRetirement.ts";
 import { adviseRetirement } from "../rules/retirement/retirementText.ts";
 import { isRuntimePlaceholder } from "./dispute.ts";
 import { adviseOnExtraFields } from "./extraFieldAdvice.ts";
-import type { ApplyOption, Dispute, Intent, Proposal } from "./model.ts";
+import type { ApplyOption, Dispute, Proposal } from "./model.ts";
+import { describeContestedField } from "./offers.ts";
 import { findForceObstacle, findFormerManagerName, listProposals } from "./proposals.ts";
 import { orderIntents, recommendIntent } from "./recommendation.ts";
 import { describeOption, planCommands } from "./steps.ts";
@@ -59,7 +61,11 @@ export function adviseOnDispute(dispute: Dispute, context: AdviceContext = {}): 
   const { recommended, intents } = selectAdvisedIntents(dispute, context);
   const proposals = intents.flatMap((intent) => listProposals(dispute, intent).slice(0, 1));
   const unknownManagers = recommended === undefined ? listUnknownManagers(dispute.snapshot, dispute.field.managers) : [];
-  const origin: Advice = { isFromResolutions: true, unknownManagers: unknownManagers.length > 0 ? unknownManagers : undefined };
+  const origin: Advice = {
+    isFromResolutions: true,
+    contested: describeContestedField(dispute, recommended, context.failures),
+    unknownManagers: unknownManagers.length > 0 ? unknownManagers : undefined,
+  };
   if (dispute.kind === "extra") return { ...adviseOnExtraFields(dispute, proposals), ...origin };
   const speech: Speech = { ...context, dispute, isRecommended: recommended !== undefined };
   const obstacles = [...(speech.isRecommended ? [] : describeObstacles(speech, intents)), ...mentionOwnOldEntry(dispute)];

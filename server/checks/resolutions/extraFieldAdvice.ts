@@ -2,6 +2,7 @@
 
 import { groupBy } from "../../../shared/fieldpath/collections.ts";
 import { pathsOverlap } from "../../../shared/fieldpath/pathElement.ts";
+import type { Intent } from "../../../shared/intents.ts";
 import type { FieldValueWrite } from "../../../shared/manifest/writeValues.ts";
 import type { Advice } from "../../../shared/ownership/finding.ts";
 import type { Snapshot } from "../../../shared/ownership/snapshot.ts";
@@ -12,7 +13,7 @@ import { isSecretData } from "../rules/advice/secrets.ts";
 import { isInCurrentEntry, planLeftoverRetirement } from "../rules/removals/leftBehind.ts";
 import type { Retirement } from "../rules/retirement/planRetirement.ts";
 import { adviseRetirement } from "../rules/retirement/retirementText.ts";
-import type { Dispute, Intent, Proposal } from "./model.ts";
+import type { Dispute, Proposal } from "./model.ts";
 import { planCommands } from "./steps.ts";
 
 /** `proposals` are the recommended one, or else all choices. */

@@ -5,27 +5,12 @@
 
 import type { ManagedFieldsEntry } from "../../../shared/apply/model.ts";
 import type { FieldPath } from "../../../shared/fieldpath/pathElement.ts";
+import type { Intent } from "../../../shared/intents.ts";
 import type { FieldValueWrite } from "../../../shared/manifest/writeValues.ts";
 import type { Authorship } from "../../../shared/ownership/authorship.ts";
 import type { Leftover } from "../../../shared/ownership/fields/leftovers.ts";
 import type { FieldConflict } from "../../../shared/ownership/predict.ts";
 import type { Snapshot } from "../../../shared/ownership/snapshot.ts";
-
-export const intents = ["keep-mine", "take-theirs", "merge", "leave", "take-over"] as const;
-
-export type Intent = (typeof intents)[number];
-
-const labelsByIntent: Readonly<Record<Intent, string>> = {
-  "keep-mine": "Keep mine",
-  "take-theirs": "Take theirs",
-  merge: "Merge",
-  leave: "Leave it to them",
-  "take-over": "Take over",
-};
-
-export function labelIntent(intent: Intent): string {
-  return labelsByIntent[intent];
-}
 
 /** A finding about another manager's field, with the evidence that orders its resolutions. */
 export interface Dispute {

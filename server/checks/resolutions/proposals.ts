@@ -7,6 +7,7 @@ import { getOrCompute, memoize } from "../../../shared/fieldpath/collections.ts"
 import { equalValues } from "../../../shared/fieldpath/compare.ts";
 import { fieldPath, isAtOrBelow } from "../../../shared/fieldpath/pathElement.ts";
 import { isCollection } from "../../../shared/fieldpath/value.ts";
+import type { Intent } from "../../../shared/intents.ts";
 import type { FieldValueWrite } from "../../../shared/manifest/writeValues.ts";
 import { hasItemsToKeep, isNeededForCreation } from "../../../shared/ownership/controllers.ts";
 import { findDroppedFields, isPartialManifest, keepsLiveValueIfOmitted } from "../../../shared/ownership/fields/droppedFields.ts";
@@ -31,7 +32,7 @@ import { planConflictRetirement } from "../rules/retirement/conflictAdvice.ts";
 import { planLiveRemoval } from "../rules/retirement/liveRemoval.ts";
 import { isAnonymous } from "../rules/retirement/planRetirement.ts";
 import { describeRemovalHarm } from "../rules/retirement/protectedFields.ts";
-import type { ApplyOption, Dispute, Intent, Proposal } from "./model.ts";
+import type { ApplyOption, Dispute, Proposal } from "./model.ts";
 import { withApplyOptions } from "./steps.ts";
 
 /** The proposals for one intent, best first. Memoized. */

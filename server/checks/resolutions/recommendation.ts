@@ -7,6 +7,7 @@
 import { equalValues } from "../../../shared/fieldpath/compare.ts";
 import { printPath } from "../../../shared/fieldpath/printPath.ts";
 import { hasChildren, isMap, valueAt } from "../../../shared/fieldpath/value.ts";
+import type { Intent } from "../../../shared/intents.ts";
 import { findNotationDifferences } from "../../../shared/ownership/compareValues.ts";
 import { hasItemsToKeep, includesAutoscaler } from "../../../shared/ownership/controllers.ts";
 import { isCurrentEntry } from "../../../shared/ownership/fields/leftovers.ts";
@@ -17,7 +18,7 @@ import { advisePlatformOptOut } from "../rules/advice/platforms.ts";
 import { isSecretData } from "../rules/advice/secrets.ts";
 import { isAnonymous } from "../rules/retirement/planRetirement.ts";
 import { onlyAddsTo } from "./dispute.ts";
-import type { Dispute, Intent } from "./model.ts";
+import type { Dispute } from "./model.ts";
 import { findForceObstacle, findFormerManagerName, listProposals } from "./proposals.ts";
 
 /** The intent that the evidence asks for, among those for which `isAvailable` holds. Undefined if the user must choose. */

@@ -132,12 +132,14 @@ function runRules(snapshot: Snapshot, rulesToRun: readonly Rule[] = specificRule
 
 /** A finding about another manager's field takes its advice from its resolutions, unless its rule knows a cure outside of them. */
 function withDisputeAdvice(snapshot: Snapshot, code: string, { yieldsToResolutions, ...finding }: RuleFinding): RuleFinding {
-  if ((finding.advice !== undefined && !yieldsToResolutions) || !mayBeDisputed({ code })) return finding;
+  if (!mayBeDisputed({ code, managers: finding.managers ?? [] })) return finding;
+  const hasOwnAdvice = (finding.advice !== undefined && !yieldsToResolutions) || !mayBeDisputed({ code });
   return {
     ...finding,
     advise() {
       const dispute = findDispute(snapshot, { code, path: finding.path });
-      return { ...(dispute && adviseOnDispute(dispute)), ...finding.advise?.() };
+      const advice = dispute && adviseOnDispute(dispute);
+      return { ...(hasOwnAdvice ? advice && { contested: advice.contested } : advice), ...finding.advise?.() };
     },
   };
 }

@@ -9,7 +9,6 @@ export { hasPlatformOptOut } from "./advice/platforms.ts";
 export { isSecretData, separateSecretInstruction } from "./advice/secrets.ts";
 export { checkSnapshot, createFindingUnlessSuppressed, doesAnyRuleReportFailure } from "./check.ts";
 export { findCommandHarm, findMigrationHarm } from "./commands/harm.ts";
-export { isLiveObjectEffect, simulateCommand } from "./commands/simulateCommand.ts";
 export { applyFails } from "./deployment/applyFails.ts";
 export { buildFails } from "./deployment/buildFails.ts";
 export { deferredApply } from "./deployment/deferredApply.ts";

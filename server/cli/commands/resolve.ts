@@ -4,9 +4,8 @@
  * Invariant: nothing is written unless a fresh read of the files and the live objects gives the result that was shown.
  */
 
+import { type Intent, intents } from "../../../shared/intents.ts";
 import { formatObjectKey } from "../../../shared/ownership/words.ts";
-import type { Intent } from "../../checks/resolutions/public.ts";
-import { intents } from "../../checks/resolutions/public.ts";
 import type { ResolutionRequest } from "../../unit/types/public.ts";
 import type { CheckOptions } from "../arguments.ts";
 import { defaultCheckOptions } from "../arguments.ts";

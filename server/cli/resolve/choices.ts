@@ -1,11 +1,10 @@
 /** Names the disputed fields of a run, and matches `--choose PATH=INTENT` against them. */
 
 import { printPath } from "../../../shared/fieldpath/printPath.ts";
+import { type Intent, intents } from "../../../shared/intents.ts";
 import type { ObjectKey } from "../../../shared/manifest/model.ts";
 import type { Finding } from "../../../shared/ownership/finding.ts";
 import { isPathNamed } from "../../checks/fixes/public.ts";
-import type { Intent } from "../../checks/resolutions/public.ts";
-import { intents } from "../../checks/resolutions/public.ts";
 import type { DisputeReport, ObjectFinding, Plan, PlanFinding } from "../../unit/types/public.ts";
 import { requireChoice, UsageError } from "../flags.ts";
 

@@ -7,10 +7,11 @@
 import { isDeepStrictEqual } from "node:util";
 import { groupBy } from "../../../shared/fieldpath/collections.ts";
 import { printPath } from "../../../shared/fieldpath/printPath.ts";
+import { labelIntent } from "../../../shared/intents.ts";
 import { composeCommandLine } from "../../../shared/ownership/text/kubectlCommands.ts";
 import { formatObjectKey, formatShortFieldPath } from "../../../shared/ownership/words.ts";
-import { labelIntent } from "../../checks/resolutions/public.ts";
 import { countActions, listFindings, summarize } from "../../unit/plan/public.ts";
+import { summarizeEffects } from "../../unit/queries/public.ts";
 import type { Plan, Preview } from "../../unit/types/public.ts";
 import { toJsonKey, toJsonManager } from "../jsonReport.ts";
 import type { PlanRun } from "../model.ts";
@@ -19,7 +20,7 @@ import { printFileRewrite } from "../rewrites.ts";
 import type { DisputedField } from "./choices.ts";
 import { failsApply, listDisputedFields, namesField } from "./choices.ts";
 import { toJsonPreview, toJsonResolution } from "./resolutionJson.ts";
-import { describeDisputedField, summarizeEffects } from "./resolutionText.ts";
+import { describeDisputedField } from "./resolutionText.ts";
 
 export interface CombinedResult {
   readonly fields: readonly DisputedField[];

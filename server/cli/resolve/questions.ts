@@ -1,6 +1,6 @@
 /** Asks one question per field on a terminal. */
 
-import type { Intent } from "../../checks/resolutions/public.ts";
+import type { Intent } from "../../../shared/intents.ts";
 import type { Resolution } from "../../unit/types/public.ts";
 import type { CliEnvironment, PlanRun } from "../model.ts";
 import { printLine } from "../printable.ts";

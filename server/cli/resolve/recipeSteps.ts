@@ -4,6 +4,7 @@ import { composeCommandLine } from "../../../shared/ownership/text/kubectlComman
 import { capitalize, formatCount, formatList, pluralize } from "../../../shared/ownership/words.ts";
 import { mayBeDisputed } from "../../checks/resolutions/public.ts";
 import { listFindings } from "../../unit/plan/public.ts";
+import { describeOptionStep } from "../../unit/queries/public.ts";
 import type { Plan, Preview, ResolutionRequest } from "../../unit/types/public.ts";
 import type { CheckOptions } from "../arguments.ts";
 import { applyMethodFlags, clusterFlags, inputFlags, managerFlags } from "../flagGroups.ts";
@@ -13,7 +14,6 @@ import type { PlanRun } from "../model.ts";
 import { sanitizeLine } from "../printable.ts";
 import type { DisputedField } from "./choices.ts";
 import { listDisputedFields } from "./choices.ts";
-import { describeOptionStep } from "./resolutionText.ts";
 
 /** `check` tries this many disputed fields, so that a run with hundreds stays quick. `resolve` tries all. */
 export const maxTriedDisputes = 25;

@@ -14,9 +14,9 @@ import { shiftEdits } from "../../../shared/manifest/model.ts";
 import { capitalize } from "../../../shared/ownership/words.ts";
 import { holdsMaskedValue } from "../../checks/fixes/public.ts";
 import type { Consequence } from "../../checks/resolutions/public.ts";
+import { composeResolutionTitle, describeOptionStep } from "../../unit/queries/public.ts";
 import type { FileEdits, Preview, Resolution } from "../../unit/types/public.ts";
 import { toOneBased } from "../reports/annotations.ts";
-import { composeResolutionTitle, describeOptionStep } from "./resolutionText.ts";
 
 export interface JsonPreview {
   readonly steps: readonly JsonStep[];

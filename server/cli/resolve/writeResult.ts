@@ -5,6 +5,7 @@ import { capitalize, formatCount, formatList, pluralize } from "../../../shared/
 import type { PastableCommand } from "../../commit/migrate/public.ts";
 import { writeCommandFiles } from "../../commit/migrate/public.ts";
 import { countActions } from "../../unit/plan/public.ts";
+import { describeOptionStep } from "../../unit/queries/public.ts";
 import type { Preview } from "../../unit/types/public.ts";
 import type { CliEnvironment, PlanRun } from "../model.ts";
 import { sanitizeLine } from "../printable.ts";
@@ -12,7 +13,6 @@ import { writeRewrites } from "../rewrites.ts";
 import { failsApply } from "./choices.ts";
 import type { CombinedResult } from "./combinedResult.ts";
 import { combineResult, takeFingerprint } from "./combinedResult.ts";
-import { describeOptionStep } from "./resolutionText.ts";
 
 export const changedMessage = "nothing was written: a file or a live object has changed since it was read. Run the command again";
 

@@ -61,10 +61,11 @@ export interface PastableCommand {
   readonly undoLine: string | undefined;
 }
 
-/** Writes the patches of these commands and their undos below `folder`. Returns the lines for all commands, in their order. */
+/** Writes the patches of these commands and their undos below `folder`. Returns the lines for all commands, in their order. `shownFolder` is the path of that folder from where they are run. */
 export async function writeCommandFiles(
   commands: readonly AdvisedCommand[],
   folder: string,
+  shownFolder = ".",
 ): Promise<{ readonly commands: readonly PastableCommand[] } | WriteProblem> {
   const planned = commands.map((command) => ({
     command,
@@ -76,8 +77,8 @@ export async function writeCommandFiles(
     (await writePatchFiles(files, folder)) ?? {
       commands: planned.map(({ command, file, undoFile }) => ({
         command,
-        line: file === undefined ? command.line : composePatchFileLine(file),
-        undoLine: undoFile && composePatchFileLine(undoFile),
+        line: file === undefined ? command.line : composePatchFileLine(file, shownFolder),
+        undoLine: undoFile && composePatchFileLine(undoFile, shownFolder),
       })),
     }
   );

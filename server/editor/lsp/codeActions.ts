@@ -1,4 +1,4 @@
-/** Handles quick fixes, source actions, and the request that previews "Remove Fields I Don't Own" as a diff. */
+/** Handles quick fixes and source actions. */
 
 import { type CodeAction, CodeActionKind, type CodeActionParams, CodeActionTriggerKind } from "vscode-languageserver";
 import type { TextDocument } from "vscode-languageserver-textdocument";
@@ -6,12 +6,14 @@ import { rangesTouch } from "../../../shared/manifest/model.ts";
 import type { ChooseRoleParams, DocumentPositionParams } from "../../../shared/messages.ts";
 import { chooseRoleCommand } from "../../../shared/messages.ts";
 import { formatCount, toSanitizedLine } from "../../../shared/ownership/words.ts";
-import { removeUnownedFieldsCommand, type UnownedFieldsScope, unownedFieldsRequest } from "../../../shared/protocol/fixes.ts";
-import { fitTextIntoTitle } from "../../checks/fixes/public.ts";
+import { type ReviewScope, reviewCommand } from "../../../shared/protocol/review.ts";
+import { fitTextIntoTitle, resolutionFixIds } from "../../checks/fixes/public.ts";
 import { maxExportLength } from "../../unit/queries/public.ts";
-import type { FileFix, UnownedFieldRemoval } from "../../unit/types/public.ts";
+import type { FileFinding, FileFix, UnownedFieldRemoval } from "../../unit/types/public.ts";
 import type { Session } from "../session/model.ts";
-import { handleRequest, type LspHandlerContext } from "./feature.ts";
+import { getRemoveUnownedTitle, hasRows } from "../views/review.ts";
+import type { LspHandlerContext } from "./feature.ts";
+import { listOfferActions } from "./offerActions.ts";
 import {
   fromProtocolRange,
   readRequestedActionKinds,
@@ -20,27 +22,29 @@ import {
   toCodeActionEdit,
   toFixAllAction,
 } from "./protocol.ts";
-import { getRemoveUnownedTitle, hasRemovableField, toUnownedFieldsAnswer } from "./unownedFields.ts";
 
 export function handleCodeActions(context: LspHandlerContext): void {
   const { connection, clientAbilities, documents, answer } = context;
   const skipsCommands = !clientAbilities.isOwnExtension;
 
   /**
-   * Builds the action that removes unowned fields. In the VS Code extension it opens a diff; other editors get an edit that removes the
+   * Builds the action that removes unowned fields. In the VS Code extension it opens the review; other editors get an edit that removes the
    * preselected fields.
    */
   function toRemoveUnownedActions(
     document: TextDocument,
     removal: UnownedFieldRemoval | undefined,
     kind: string,
-    scope: UnownedFieldsScope,
+    scope: ReviewScope,
   ): CodeAction[] {
-    if (removal === undefined || (!hasRemovableField(removal) && removal.choices === undefined)) return [];
+    if (removal === undefined || (!hasRows(removal) && removal.choices === undefined)) return [];
     const title = getRemoveUnownedTitle(removal);
     if (clientAbilities.isOwnExtension)
-      return [{ title: `${title}…`, kind, command: { title, command: removeUnownedFieldsCommand, arguments: [scope] } }];
-    const tickedCount = [...removal.fields, ...removal.resolutions].filter(({ state }) => state === "ticked").length;
+      return [{ title: `${title}…`, kind, command: { title, command: reviewCommand, arguments: [scope] } }];
+    const tickedCount = new Set([
+      ...removal.fields.filter(({ state }) => state === "ticked").map(({ id }) => id),
+      ...removal.disputes.filter(({ finding }) => finding.dispute.chosen !== undefined).map(({ fieldId }) => fieldId),
+    ]).size;
     if (tickedCount === 0) return [];
     const edit = toCodeActionEdit(document, removal, clientAbilities);
     const place = scope.unit === undefined || removal.unitName === undefined ? "" : ` in ${toSanitizedLine(removal.unitName)}`;
@@ -50,27 +54,34 @@ export function handleCodeActions(context: LspHandlerContext): void {
   async function findQuickFixes(session: Session, document: TextDocument, params: CodeActionParams): Promise<CodeAction[]> {
     const { uri } = document;
     const range = fromProtocolRange(document, params.range);
-    const fileFixes = await session.fixesAt(uri, range);
-    const roleActions = clientAbilities.isOwnExtension ? toRoleActions(fileFixes, { uri, position: params.range.start }) : [];
-    const fixes = fileFixes
+    const offered = await listOfferActions(context, session, document, params);
+    const roleActions = clientAbilities.isOwnExtension ? toRoleActions(offered.findings, { uri, position: params.range.start }) : [];
+    const otherFixes = (await session.fixesAt(uri, range))
+      .filter((fix) => !isReplacedByOffers(fix))
       .filter(({ copies, refusal }) => (copies ?? refusal) === undefined || clientAbilities.isOwnExtension)
-      .filter(({ fileOperations }) => fileOperations === undefined || clientAbilities.supportsFileOperations)
-      .map((fix) => toCodeAction(document, fix, params.context.diagnostics, clientAbilities));
+      .filter(({ fileOperations }) => fileOperations === undefined || clientAbilities.supportsFileOperations);
+    const toActions = (selected: readonly FileFix[]): readonly CodeAction[] =>
+      selected.map((fix) => toCodeAction(document, fix, params.context.diagnostics, clientAbilities));
+    const fixes = [
+      ...toActions(otherFixes.filter(comesFirst)),
+      ...offered.actions,
+      ...toActions(otherFixes.filter((fix) => !comesFirst(fix))),
+    ];
     const removal = await session.getUnownedFields(uri, { offset: range.start, skipsRendering: true, skipsCommands });
     const fieldsInRange = removal?.fields.filter((field) => field.state !== "locked" && rangesTouch(field.range, range)) ?? [];
     if (!removal?.isExportedLiveObject && fieldsInRange.length === 0) return [...fixes, ...roleActions];
     if (!removal?.isExportedLiveObject) {
-      // The preview covers an overlay or release as a whole, since one conflict that is left over fails its apply.
+      // The review covers an overlay or release as a whole, since one conflict that is left over fails its apply.
       const coversUnit = clientAbilities.isOwnExtension && removal?.unitName !== undefined;
       const scope = coversUnit ? { uri, unit: removal.unit } : { uri, position: params.range.start };
       return [...fixes, ...toRemoveUnownedActions(document, removal, CodeActionKind.QuickFix, scope), ...roleActions];
     }
-    // An export is cleaned as a whole. The extension computes that edit only when its diff opens.
+    // An export is cleaned as a whole. The extension computes that edit only when its review opens.
     const fileRemoval = skipsCommands ? await session.getUnownedFields(uri, { skipsRendering: true, skipsCommands }) : removal;
     const fileActions = toRemoveUnownedActions(document, fileRemoval, CodeActionKind.QuickFix, { uri });
     return document.getText().length > maxExportLength
       ? [...fileActions, ...fixes.map((fix) => ({ ...fix, isPreferred: false }))]
-      : [...fixes, ...fileActions];
+      : [...fixes, ...fileActions, ...roleActions];
   }
 
   /** The extension asks which unit is meant. Other editors get one action for each. */
@@ -105,21 +116,24 @@ export function handleCodeActions(context: LspHandlerContext): void {
   }
 
   connection.onCodeAction((params, token) => answer(token, [], (session) => findActions(session, params)));
-
-  handleRequest(context, unownedFieldsRequest, { problem: "The fields could not be listed. See the log" }, async (session, params) => {
-    const { uri, position, unit, ticked } = params;
-    const document = documents.get(uri);
-    if (ticked === undefined) await session.waitForLiveReads(uri);
-    const removal = document && (await session.getUnownedFields(uri, { offset: position && document.offsetAt(position), unit, ticked }));
-    return document === undefined || removal === undefined
-      ? { problem: "Open a manifest first" }
-      : toUnownedFieldsAnswer(document, removal);
-  });
 }
 
-/** Offers to give each unknown manager of the fixes' findings a role. */
-function toRoleActions(fixes: readonly FileFix[], location: DocumentPositionParams): CodeAction[] {
-  const managers = new Set(fixes.flatMap(({ findings }) => findings.flatMap(({ unknownManagers = [] }) => unknownManagers)));
+const replacedFixIds: readonly string[] = [...Object.values(resolutionFixIds), "leave-field"];
+
+function isReplacedByOffers({ id, findings, copies }: FileFix): boolean {
+  if (findings.length === 0 || findings.some(({ contested }) => contested === undefined)) return false;
+  if (id === "copy-command") return findings.every(({ isFromResolutions }) => isFromResolutions);
+  return replacedFixIds.includes(id) && copies !== "--skip-crds";
+}
+
+/** An export is cleaned, and a loss of data undone, before any single field is decided. */
+function comesFirst({ id }: FileFix): boolean {
+  return id === "export-to-manifest" || id === "undo-change";
+}
+
+/** Offers to give each unknown manager of the findings a role. */
+function toRoleActions(findings: readonly FileFinding[], location: DocumentPositionParams): CodeAction[] {
+  const managers = new Set(findings.flatMap(({ unknownManagers = [] }) => unknownManagers));
   return [...managers].map((manager) => {
     const title = toSanitizedLine(fitTextIntoTitle(manager, (name) => `Say what "${name}" is…`));
     const params: ChooseRoleParams = { ...location, manager };

@@ -3,8 +3,8 @@ import type { CodeLens, Command } from "vscode-languageserver";
 import type { TextDocument } from "vscode-languageserver-textdocument";
 import { type ApplyFixParams, applyFixCommand, showStatusMenuCommand } from "../../../shared/messages.ts";
 import { toSanitizedLine } from "../../../shared/ownership/words.ts";
-import { removeUnownedFieldsCommand, type UnownedFieldsScope } from "../../../shared/protocol/fixes.ts";
 import { type PreviewTarget, previewApplyCommand } from "../../../shared/protocol/preview.ts";
+import { type ReviewScope, reviewCommand } from "../../../shared/protocol/review.ts";
 import { getViewObjectId } from "../../unit/plan/public.ts";
 import type { LensStep, LocatedLens } from "../../unit/types/public.ts";
 
@@ -27,8 +27,8 @@ export function toCodeLenses(document: TextDocument, lens: LocatedLens): CodeLen
       case "menu":
         return { title: stepTitle, ...openMenu };
       case "removeUnowned": {
-        const scope: UnownedFieldsScope = step.unit === undefined ? { uri, position } : { uri, unit: step.unit };
-        return { title: fixPrefix + stepTitle, command: removeUnownedFieldsCommand, arguments: [scope] };
+        const scope: ReviewScope = step.unit === undefined ? { uri } : { uri, unit: step.unit };
+        return { title: fixPrefix + stepTitle, command: reviewCommand, arguments: [scope] };
       }
       case "quickFix": {
         const params: ApplyFixParams = { uri, position: document.positionAt(step.offset), title: step.fixTitle };

@@ -20,7 +20,9 @@ import type { FileFinding } from "../../unit/types/public.ts";
 import type { Session } from "../session/model.ts";
 import type { ClientAbilities } from "./abilities.ts";
 import { toCodeLenses } from "./codeLenses.ts";
+import type { ContestedFields } from "./contestedFields.ts";
 import { createConnectionLog } from "./log.ts";
+import { composeSquiggleMessage, toFieldLenses } from "./offers.ts";
 import { diagnosticSource, toDiagnostic, toRulesFileDiagnostic } from "./protocol.ts";
 
 export interface EditorResultPublisher {
@@ -41,6 +43,7 @@ export function createEditorResultPublisher(
   connection: Connection,
   client: ClientAbilities,
   documents: ReadonlyMap<string, TextDocument>,
+  contestedFields: ContestedFields,
 ): EditorResultPublisher {
   const statusJsonByUri = new Map<string, string | undefined>();
   const lastReportsByUri = new Map<string, { readonly resultId: string; readonly text: string }>();
@@ -67,19 +70,27 @@ export function createEditorResultPublisher(
     if (document === undefined) return [];
     return [
       ...foldFindingsPerObject(findings)
-        // An editor without the copy action gets the command in the message.
-        .map((finding) => (client.isOwnExtension ? finding : { ...finding, message: composeMessageWithCommand(finding) }))
+        .map((finding) => ({ ...finding, message: composeMessage(finding) }))
         .map((finding) => toDiagnostic(document, finding, client.getRuleDocsUrl(finding.code), documents)),
       ...problems.map((problem) => toRulesFileDiagnostic(document, problem)),
     ];
+  }
+
+  /** An editor without the lens and the copy action gets the whole advice and its command in the message. */
+  function composeMessage(finding: FileFinding): string {
+    return client.isOwnExtension ? composeSquiggleMessage(finding, contestedFields.getOffers(finding)) : composeMessageWithCommand(finding);
   }
 
   async function computeLenses(session: Session, uri: string): Promise<CodeLens[]> {
     const lenses = await session
       .getLenses(uri)
       .catch((error: unknown) => [{ range: { start: 0, end: 0 }, title: reportCrash(error), opens: "menu" } as const]);
+    // An exception is reported by the lens above and by the diagnostics.
+    const contested = client.isOwnExtension ? await contestedFields.list(session, uri).catch(() => []) : [];
     const document = documents.get(uri);
-    return document === undefined ? [] : lenses.flatMap((lens) => toCodeLenses(document, lens));
+    if (document === undefined) return [];
+    contestedFields.tryLater(uri, contested);
+    return [...lenses.flatMap((lens) => toCodeLenses(document, lens)), ...toFieldLenses(document, contested, contestedFields)];
   }
 
   async function pushDiagnostics(session: Session, uri: string): Promise<void> {

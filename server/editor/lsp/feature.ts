@@ -5,10 +5,12 @@ import type { NotificationType, RequestType } from "../../../shared/messages.ts"
 import type { Session } from "../session/model.ts";
 import type { PlanStore } from "../store/planStore.ts";
 import type { ClientAbilities } from "./abilities.ts";
+import type { ContestedFields } from "./contestedFields.ts";
 
 export interface LspHandlerContext {
   readonly connection: Connection;
   readonly clientAbilities: ClientAbilities;
+  readonly contestedFields: ContestedFields;
   /** The open documents by URI. */
   readonly documents: ReadonlyMap<string, TextDocument>;
   /** Runs `work` once the session has started. Returns `fallback` if the request is cancelled or fails; failures are logged. */

@@ -14,6 +14,7 @@ import {
   type WorkspaceFolder,
 } from "vscode-languageserver";
 import { TextDocument } from "vscode-languageserver-textdocument";
+import { rangesTouch } from "../../../shared/manifest/model.ts";
 import {
   applyFixRequest,
   approvedClustersNotification,
@@ -44,6 +45,7 @@ import { formatStackWithoutMessage } from "../../io/process/safeStack.ts";
 import type { Session } from "../session/model.ts";
 import type { ClientAbilities } from "./abilities.ts";
 import { handleCodeActions } from "./codeActions.ts";
+import { createContestedFields } from "./contestedFields.ts";
 import { createEditorResultPublisher } from "./display.ts";
 import { listWorkspaceRoots, readSettings, requestSettings, shareSettingsAcrossFolders, toFilePath } from "./editorSettings.ts";
 import { handleExplanations } from "./explain.ts";
@@ -52,6 +54,7 @@ import { listWatchedFiles, readFileEvents } from "./fileEvents.ts";
 import { formatHoverLinks } from "./hoverLinks.ts";
 import { createConnectionLog } from "./log.ts";
 import { handleNavigation } from "./navigation.ts";
+import { listLineCommands } from "./offers.ts";
 import { registerFieldOwnerHandlers } from "./owners.ts";
 import { handlePreviews } from "./preview.ts";
 import {
@@ -62,6 +65,7 @@ import {
   toProtocolRange,
   toRulesFileEdits,
 } from "./protocol.ts";
+import { handleReviews } from "./review.ts";
 import { handleUnitViews } from "./units.ts";
 
 const skippedStatus: StatusBarState = {
@@ -79,7 +83,12 @@ export function registerHandlers(
   let folders = initialFolders;
   let trusted = client.options.trusted === true;
   const documents = new Map<string, TextDocument>();
-  const display = createEditorResultPublisher(connection, client, documents);
+  const contestedFields = createContestedFields({
+    enqueue: (work) => enqueue(work),
+    getVersion: (uri) => documents.get(uri)?.version,
+    onChange: (uri) => enqueue((session) => refreshResults(session, [uri])),
+  });
+  const display = createEditorResultPublisher(connection, client, documents, contestedFields);
   const log = createConnectionLog(connection);
 
   /** Runs a request, returning `fallback` if it is cancelled or fails. */
@@ -103,28 +112,28 @@ export function registerHandlers(
   /** Logs that the editor rejected a refresh request, and so will not fetch the new results. */
   const logRefreshFailure = (error: unknown): void =>
     log("warn", `The editor may show what is out of date. ${formatStackWithoutMessage(error)}`);
-  enqueue((session) => {
-    session.onRefresh((uris) => {
-      if (client.pullsDiagnostics) {
-        enqueue(async () => {
-          if (await display.areDiagnosticsOutdated(session, uris)) connection.languages.diagnostics.refresh().catch(logRefreshFailure);
-        });
-      }
-      if (client.supportsCodeLensRefresh) {
-        enqueue(async () => {
-          if (await display.areLensesOutdated(session, uris)) connection.sendRequest(CodeLensRefreshRequest.type).catch(logRefreshFailure);
-        });
-      }
-      const changedLiveViewUris = uris.filter((uri) => liveViewUris.has(uri));
-      if (changedLiveViewUris.length > 0) notifyClient(context, liveObjectsStaleNotification, { uris: changedLiveViewUris });
-      publishResults(uris);
-    });
-  });
+  function refreshResults(session: Session, uris: readonly string[]): void {
+    if (client.pullsDiagnostics) {
+      enqueue(async () => {
+        if (await display.areDiagnosticsOutdated(session, uris)) connection.languages.diagnostics.refresh().catch(logRefreshFailure);
+      });
+    }
+    if (client.supportsCodeLensRefresh) {
+      enqueue(async () => {
+        if (await display.areLensesOutdated(session, uris)) connection.sendRequest(CodeLensRefreshRequest.type).catch(logRefreshFailure);
+      });
+    }
+    const changedLiveViewUris = uris.filter((uri) => liveViewUris.has(uri));
+    if (changedLiveViewUris.length > 0) notifyClient(context, liveObjectsStaleNotification, { uris: changedLiveViewUris });
+    publishResults(uris);
+  }
+  enqueue((session) => session.onRefresh((uris) => refreshResults(session, uris)));
 
   const subscribeToLiveChanges = (uri: string): void => void (documents.has(uri) && liveViewUris.add(uri));
   const context: LspHandlerContext = {
     connection,
     clientAbilities: client,
+    contestedFields,
     documents,
     answer: runWithFallback,
     enqueue,
@@ -134,6 +143,7 @@ export function registerHandlers(
   handleNavigation(context, () => listWorkspaceRoots(folders));
   registerFieldOwnerHandlers(context);
   handlePreviews(context);
+  handleReviews(context, () => listWorkspaceRoots(folders));
   handleUnitViews(context);
   handleExplanations(context);
 
@@ -172,8 +182,12 @@ export function registerHandlers(
       const hover = documentAtRequest && (await session.hoverAt(uri, documentAtRequest.offsetAt(position)));
       const document = documents.get(uri);
       if (hover === undefined || document === undefined) return null;
+      const place = { start: hover.fixLinksOffset, end: hover.fixLinksOffset };
+      const contested = trusted && hover.actions.includes("resolve") ? await contestedFields.list(session, uri) : [];
+      const hovered = contested.filter(({ range }) => rangesTouch(range, place));
+      const offers = listLineCommands(uri, hovered, contestedFields);
       const links = trusted
-        ? formatHoverLinks(hover, { uri, position: document.positionAt(hover.fixLinksOffset) }, client.isOwnExtension)
+        ? formatHoverLinks(hover, { uri, position: document.positionAt(place.start) }, client.isOwnExtension, offers)
         : undefined;
       const value = [hover.markdown, links ?? ""].filter((part) => part !== "").join("  \n");
       if (value === "") return null;

@@ -2,6 +2,7 @@
  * Builds a hover's last line: command links for our extension, or plain fix names for other editors.
  * Invariant: untrusted text appears in a link only in encoded form.
  */
+import type { Command } from "vscode-languageserver";
 import {
   type ApplyFixParams,
   applyFixCommand,
@@ -11,6 +12,7 @@ import {
   openLiveObjectCommand,
   refreshCommand,
 } from "../../../shared/messages.ts";
+import { resolveFieldCommand } from "../../../shared/protocol/review.ts";
 import type { HoverAction } from "../../checks/hovers/public.ts";
 import { escapeMarkdown } from "../../checks/printers/public.ts";
 import type { LocatedHover } from "../../unit/types/public.ts";
@@ -20,12 +22,13 @@ const maxLinkedFixes = 3;
 
 /**
  * Formats a hover's line of links; undefined if there are no fixes or actions. `supportsCommands`: the editor implements the extension's
- * commands.
+ * commands. `offers` are the commands of a contested field, which come first.
  */
 export function formatHoverLinks(
   { actions, fixes }: Pick<LocatedHover, "actions" | "fixes">,
   { uri, position }: DocumentPositionParams,
   supportsCommands: boolean,
+  offers: readonly Command[] = [],
 ): string | undefined {
   const shownFixes = fixes
     .filter(({ link: label }, i) => fixes.findIndex((otherFix) => otherFix.link === label) === i)
@@ -35,13 +38,19 @@ export function formatHoverLinks(
     return supportsCommands ? formatCommandLink(label, applyFixCommand, title, params) : escapeMarkdown(label);
   });
   const positionParams = { uri, position };
-  const actionLinkTexts = supportsCommands
-    ? actions.map((action) => formatCommandLink(linksByAction[action].label, linksByAction[action].command, undefined, positionParams))
-    : [];
-  return fixLinks.length + actionLinkTexts.length === 0 ? undefined : [...fixLinks, ...actionLinkTexts].join(" · ");
+  const offerLinks = offers
+    .filter(({ command }) => supportsCommands || command === resolveFieldCommand)
+    .map(({ title, tooltip, command, arguments: [argument] = [] }) =>
+      supportsCommands ? formatCommandLink(title, command, tooltip, argument) : escapeMarkdown(title),
+    );
+  const actionLinks = actions
+    .flatMap((action) => (supportsCommands && action !== "resolve" ? linksByAction[action] : []))
+    .map(({ label, command }) => formatCommandLink(label, command, undefined, positionParams));
+  const links = [...offerLinks, ...fixLinks, ...actionLinks];
+  return links.length === 0 ? undefined : links.join(" · ");
 }
 
-const linksByAction: Readonly<Record<HoverAction, { readonly label: string; readonly command: string }>> = {
+const linksByAction: Readonly<Record<Exclude<HoverAction, "resolve">, { readonly label: string; readonly command: string }>> = {
   allFields: { label: "All fields and who sets them", command: openLiveObjectCommand },
   verify: { label: "Try a dry run", command: dryRunCommand },
   refresh: { label: "Refresh", command: refreshCommand },

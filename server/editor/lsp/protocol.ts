@@ -29,9 +29,18 @@ import {
 } from "../../../shared/messages.ts";
 import type { Severity } from "../../../shared/ownership/finding.ts";
 import { toSanitizedLine } from "../../../shared/ownership/words.ts";
+import { type EditedFile, saveEditedCommand } from "../../../shared/protocol/review.ts";
 import { buildWriteDiff } from "../../checks/printers/public.ts";
 import { toLineRange } from "../../unit/plan/public.ts";
-import type { DryRunProposal, DryRunReport, ExplainedWrite, FileFinding, FileFix, FileOperation } from "../../unit/types/public.ts";
+import type {
+  DryRunProposal,
+  DryRunReport,
+  ExplainedWrite,
+  FileEdits,
+  FileFinding,
+  FileFix,
+  FileOperation,
+} from "../../unit/types/public.ts";
 import type { ClientAbilities } from "./abilities.ts";
 
 export function toProtocolRange(document: TextDocument, { start, end }: Range): ProtocolRange {
@@ -116,22 +125,39 @@ export function toCodeAction(
   client: ClientAbilities,
 ): CodeAction {
   const { title, copies, refusal } = fix;
+  const otherUris = listOtherEditedUris(fix);
+  const editsOwnFile = fix.otherFile === undefined && fix.edits.length > 0;
+  const editedUris = otherUris.length === 0 ? undefined : editsOwnFile ? [document.uri, ...otherUris] : otherUris;
   const copyParams: Partial<CopyToClipboardParams> =
-    fix.edits.length > 0 ? { runsBeforeApply: true } : toCommandPreview(copies, fix.findings);
-  const resolvedDiagnosticKeys = new Set(fix.findings.map((finding) => getDiagnosticKey(toDiagnostic(document, finding))));
+    fix.edits.length > 0 ? { runsBeforeApply: true, editedUris } : toCommandPreview(copies, fix.findings);
   return {
     title: toSanitizedLine(fix.title),
     kind: CodeActionKind.QuickFix,
-    diagnostics: diagnostics.filter((diagnostic) => resolvedDiagnosticKeys.has(getDiagnosticKey(diagnostic))),
+    diagnostics: selectDiagnostics(document, fix.findings, diagnostics),
     isPreferred: fix.preferred,
     ...((fix.edits.length > 0 || fix.furtherFiles?.length || fix.fileOperations) && toCodeActionEdit(document, fix, client)),
+    ...(editedUris !== undefined && client.isOwnExtension && { command: { title, command: saveEditedCommand, arguments: [editedUris] } }),
     ...(copies !== undefined && { command: { title, command: copyToClipboardCommand, arguments: [{ text: copies, ...copyParams }] } }),
     ...(refusal !== undefined && { command: { title, command: explainRefusalCommand, arguments: [toSanitizedLine(refusal)] } }),
   };
 }
 
+function listOtherEditedUris({ otherFile, furtherFiles = [] }: FileFix): readonly string[] {
+  return (otherFile === undefined ? furtherFiles : [otherFile, ...furtherFiles]).map(({ uri, path }) => uri ?? pathToFileURL(path).href);
+}
+
+/** Those of a request's diagnostics that stand for the findings. */
+export function selectDiagnostics(
+  document: TextDocument,
+  findings: readonly FileFinding[],
+  diagnostics: readonly Diagnostic[],
+): Diagnostic[] {
+  const keys = new Set(findings.map(({ code, range }) => getDiagnosticKey({ code, range: toProtocolRange(document, range) })));
+  return diagnostics.filter((diagnostic) => keys.has(getDiagnosticKey(diagnostic)));
+}
+
 /** What the user confirms before the command of one of the findings is copied. */
-export function toCommandPreview(
+function toCommandPreview(
   copies: string | undefined,
   findings: readonly Pick<FileFinding, "command">[],
 ): Pick<CopyToClipboardParams, "preview"> {
@@ -143,7 +169,7 @@ export function toCommandPreview(
 }
 
 /** Identifies a diagnostic by code and position. The message is left out, because it may include a count of hidden findings. */
-function getDiagnosticKey({ code, range }: Diagnostic): string {
+function getDiagnosticKey({ code, range }: Pick<Diagnostic, "code" | "range">): string {
   return JSON.stringify([code, range.start.line, range.start.character]);
 }
 
@@ -188,11 +214,15 @@ function toResourceOperation({ path, renamedFrom }: FileOperation): CreateFile |
 }
 
 /** The document of a file that a fix edits, with the text that the edits apply to. */
-export function toEditedDocument({ uri, path, text }: NonNullable<FileFix["otherFile"]>): TextDocument {
+function toEditedDocument({ uri, path, text }: NonNullable<FileFix["otherFile"]>): TextDocument {
   return TextDocument.create(uri ?? pathToFileURL(path).href, "yaml", 0, text);
 }
 
-/** Places a lens on the object's first line, with a command that our extension implements. */
+export function toEditedFile(file: FileEdits): EditedFile {
+  const document = toEditedDocument(file);
+  return { uri: document.uri, text: file.text, edits: toProtocolEdits(document, file) };
+}
+
 /** Computes edits to the `.field-ownership.yaml` text that the client sent. */
 export function toRulesFileEdits({ text, path, chosen }: ProjectConfigEditsParams): ProjectConfigEditsResponse {
   const document = TextDocument.create("", "yaml", 0, text);

@@ -40,6 +40,7 @@ import { type PreviewedObject, selectPreviewObjects } from "../views/preview.ts"
 import { buildUnitTree, createNote } from "../views/unitTree.ts";
 import { toFilePath, toFilePaths } from "./editorSettings.ts";
 import { getStore, handleRequest, type LspHandlerContext, notifyClient, requestFailed } from "./feature.ts";
+import { composeSquiggleMessage } from "./offers.ts";
 
 export function handleUnitViews(context: LspHandlerContext): void {
   const { connection, clientAbilities } = context;
@@ -100,13 +101,13 @@ export function handleUnitViews(context: LspHandlerContext): void {
         .filter(({ file }) => !tabFiles.has(file) || !changedIds.has(plan.unit.id))
         .filter((finding) => ![finding.unitName, finding.file].some((scope) => openFileFindingKeys.has(getFindingKey(finding, scope))))
         .map((finding): ApplyUnitDiagnostic => {
-          const { code, severity, message } = finding;
+          const { code, severity } = finding;
           const ruleDocsUrl = clientAbilities.getRuleDocsUrl(code);
           return {
             ...toFileLocation(plan, finding),
             code,
             severity,
-            message: toSanitizedLine(message),
+            message: toSanitizedLine(composeSquiggleMessage(finding, context.contestedFields.getOffers(finding))),
             ...(finding.related.length > 0 && {
               related: finding.related.map((note) => ({ ...toFileLocation(plan, note), message: toSanitizedLine(note.message) })),
             }),

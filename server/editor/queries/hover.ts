@@ -28,7 +28,7 @@ import {
   type YamlDocument,
 } from "../../unit/openFiles/public.ts";
 import { describeObjectVerdict, explainSkippedFileRole, formatNotChecked, listFindings } from "../../unit/plan/public.ts";
-import { isRenderedPosition, listFixesInScope, listLeaveLinks, outlineFileUnits, type QueryContext } from "../../unit/queries/public.ts";
+import { isRenderedPosition, listFixesInScope, outlineFileUnits, type QueryContext } from "../../unit/queries/public.ts";
 import type { DryRunReport, FileFix, LocatedHover } from "../../unit/types/public.ts";
 import type { StandingFinder } from "../store/model.ts";
 import { findCoveringPlan } from "../store/standing.ts";
@@ -69,9 +69,8 @@ export async function findHover(
   const request = { isLineRemovable, describeVerdict: () => describeVerdictOf(context, file, object, findStanding) };
   const hover = buildObjectHover(context, object, position.offset, request, findUnitProblem(builds.listUnits(file)));
   if (build !== undefined && hover !== undefined && isRenderedPosition(position)) {
-    const fixes = listFixesInScope({ context, file, build }, position.range, false);
-    const links = [...listLeaveLinks({ context, file, build }, position.range, fixes), ...selectHoverLinkFixes(fixes)];
-    return adaptHoverToSource(hover, position, build, links);
+    const fixes = hover.actions.includes("resolve") ? [] : listFixesInScope({ context, file, build }, position.range, false);
+    return adaptHoverToSource(hover, position, build, selectHoverLinkFixes(fixes));
   }
   return hover && prependDryRunReport(hover, verifications.getReport(object));
 }
@@ -155,6 +154,7 @@ function buildObjectHover(
     if (locatedHover?.range === undefined || firstFinding === undefined) return locatedHover;
     // The finding's range may cover a different word than the hovered one.
     const { start } = shiftRange(mapRangeToCurrentText(yamlDocument.lastValidParse, firstFinding.range), yamlDocument.start);
+    if (locatedHover.actions.includes("resolve")) return { ...locatedHover, fixLinksOffset: start };
     const fixes = listFixesInRange(analysis, file, { start, end: start }, undefined, listHoverLinkFixes);
     return { ...locatedHover, fixes: selectHoverLinkFixes(fixes), fixLinksOffset: start };
   }

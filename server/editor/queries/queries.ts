@@ -8,6 +8,7 @@ import type { InstalledRelease } from "../../../shared/ownership/installedReleas
 import { findHelmReleaseOfObject } from "../../unit/liveState/public.ts";
 import {
   buildLiveObjectDocument,
+  compareField,
   createFailedDryRunReport,
   findFixAll,
   getUnownedFields,
@@ -15,6 +16,7 @@ import {
   noObjectHereMessage,
   previewMigration,
   type QueryContext,
+  tryField,
 } from "../../unit/queries/public.ts";
 import type { ObjectQueries } from "../../unit/types/public.ts";
 import type { EditorQueries } from "../session/model.ts";
@@ -39,6 +41,8 @@ export function createEditorQueries(context: QueryContext): Omit<EditorQueries, 
     // On save or "Fix all", typing counts as finished, so the word last typed is checked too.
     getFixAll: (uri, isExplicit) => withFile(uri, undefined, (file) => findFixAll(context, file, isExplicit), true),
     getUnownedFields: (uri, removalOptions) => getUnownedFields(context, uri, removalOptions),
+    tryField: (uri, field) => withFile(uri, undefined, (file) => tryField(context, file, field)),
+    compareField: (uri, field) => withFile(uri, undefined, (file) => compareField(context, file, field)),
     hoverAt: (uri, offset, findStanding) => findHover(context, uri, offset, findStanding),
     getDiagnostics: (uri) => listDiagnostics(context, uri),
     getSyntaxError: (uri) => withFile(uri, undefined, (file) => findSyntaxError(context, file)),

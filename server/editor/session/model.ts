@@ -10,7 +10,9 @@ import type {
   TargetClusterResponse,
 } from "../../../shared/messages.ts";
 import type { FieldOwners } from "../../../shared/protocol/owners.ts";
+import type { FieldComparison, ReviewFocus } from "../../../shared/protocol/review.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";
+import type { TriedField } from "../../unit/queries/public.ts";
 import type {
   DryRunProposal,
   DryRunReport,
@@ -54,6 +56,9 @@ export interface EditorQueries extends ObjectQueries {
   getFixAll(uri: string, isExplicit: boolean): Promise<FileFix | undefined>;
   /** Computes what the command "Remove Fields I Don't Own" would remove; undefined if the file is not open. */
   getUnownedFields(uri: string, options: RemoveUnownedFieldsOptions): Promise<UnownedFieldRemoval | undefined>;
+  /** Simulates the resolutions of a contested field; undefined if it is no longer contested, or while its file is half typed. */
+  tryField(uri: string, field: ReviewFocus): Promise<TriedField | undefined>;
+  compareField(uri: string, field: ReviewFocus): Promise<FieldComparison | undefined>;
   /** Validates the current text of a `.field-ownership.yaml`. Empty for other files. */
   getRulesProblems(uri: string): Promise<readonly ProjectConfigProblem[]>;
   /** Returns the code lenses of each object that is compared with a live object. */

@@ -1,7 +1,8 @@
 /** Preview Apply: turns plans into one diff per object, with the choices for each conflict. */
 
+import type { Offer } from "../../../shared/intents.ts";
 import type { LiveObjectUnavailable } from "../../../shared/messages.ts";
-import { composeShortHeadline } from "../../../shared/ownership/finding.ts";
+import { composeShortHeadline, type Finding } from "../../../shared/ownership/finding.ts";
 import { getManagerDisplayName } from "../../../shared/ownership/managers.ts";
 import { formatCount, formatList, toSanitizedLine } from "../../../shared/ownership/words.ts";
 import type { ApplyPreview, ObjectDiff, PreviewApplyParams, PreviewProblem } from "../../../shared/protocol/preview.ts";
@@ -20,7 +21,7 @@ import {
   makeIdsUnique,
   toFileLocation,
 } from "../../unit/plan/public.ts";
-import type { ObjectFinding, Plan, PlanFinding, PlanFix, PlannedObject } from "../../unit/types/public.ts";
+import type { ObjectFinding, Plan, PlanFinding, PlannedObject } from "../../unit/types/public.ts";
 import { isComparedWithBase } from "./unitTree.ts";
 
 /** The number of diffs is limited, because each opens two documents. Further objects can be previewed one by one from the tree view. */
@@ -49,7 +50,13 @@ export function selectPreviewObjects(plans: readonly Plan[], { object, shown = [
   return selectedObjects.sort((a, b) => getSortRank(a) - getSortRank(b)).slice(0, maxPreviewDiffs);
 }
 
-export function buildPreview(plans: readonly Plan[], params: PreviewApplyParams): ApplyPreview | LiveObjectUnavailable {
+type OfferFinder = (finding: Finding) => readonly Offer[];
+
+export function buildPreview(
+  plans: readonly Plan[],
+  params: PreviewApplyParams,
+  getOffers: OfferFinder = ({ contested }) => contested?.offers ?? [],
+): ApplyPreview | LiveObjectUnavailable {
   const { shown: _shown, position: _position, ...target } = params;
   const selectedObjects = selectPreviewObjects(plans, params);
   const [firstObject] = selectedObjects;
@@ -57,7 +64,7 @@ export function buildPreview(plans: readonly Plan[], params: PreviewApplyParams)
   const unitNames = [...new Set(plans.map(({ unit }) => unit.name))].join(", ");
   const overview = target.object === undefined ? summarizeUnitActions(plans, unitNames, selectedObjects.length) : [];
   const diffs = selectedObjects.map((previewedObject) =>
-    buildObjectDiff(previewedObject, plans, previewedObject === firstObject ? overview : []),
+    buildObjectDiff(previewedObject, plans, previewedObject === firstObject ? overview : [], getOffers),
   );
   return { title: toSanitizedLine(target.object === undefined ? unitNames : formatObjectTitle(firstObject.planned)), target, diffs };
 }
@@ -90,7 +97,12 @@ function formatObjectTitle({ object }: PlannedObject): string {
   return toSanitizedLine(`${object.kind} ${object.name}`);
 }
 
-function buildObjectDiff({ id, plan, planned }: PreviewedObject, plans: readonly Plan[], overview: readonly string[]): ObjectDiff {
+function buildObjectDiff(
+  { id, plan, planned }: PreviewedObject,
+  plans: readonly Plan[],
+  overview: readonly string[],
+  getOffers: OfferFinder,
+): ObjectDiff {
   const findings = planned.findings.filter(({ severity }) => severity === "error" || severity === "warning").slice(0, maxProblemsPerDiff);
   const unitName = getUnitName(plan);
   const isLoss = planned.action === "delete" || planned.action === "replace";
@@ -117,7 +129,7 @@ function buildObjectDiff({ id, plan, planned }: PreviewedObject, plans: readonly
       line: commentLines[index] ?? 0,
       message: toSanitizedLine(finding.message),
       source: toFileLocation(plan, finding),
-      choices: toPreviewFixChoices(finding.fixes ?? [], unitName !== undefined),
+      ...(finding.contested && { contested: { unitName: finding.unitName, field: finding.contested.id, offers: getOffers(finding) } }),
     }),
   );
   return { id, title: formatObjectTitle(planned), before, after, problems: problems.sort((a, b) => a.line - b.line) };
@@ -182,28 +194,4 @@ function chooseDiffRightSide({ action, verdict, verified, differsFromBase, state
         ? "The apply fails and changes nothing. Below is what forcing it would do"
         : "Requested, but rejected. Nothing changes",
   };
-}
-
-const editLabelsByFixId: Readonly<Record<string, string>> = { "use-live-value": "Use the live value", "drop-field": "Leave it out" };
-/** The number of characters that fit in the row of choices above a field, in half of a 1,280-pixel window. */
-const maxChoiceRowLength = 56;
-
-/**
- * Converts fixes to the choices shown in the preview. In a rendered unit an edit keeps its full title, which names the file and the other
- * overlays that it affects.
- */
-function toPreviewFixChoices(fixes: readonly PlanFix[], isRenderedUnit: boolean): PreviewProblem["choices"] {
-  const labels: string[] = [];
-  return fixes.map(({ id, title: fullTitle, copies, drawback }) => {
-    const title = toSanitizedLine(fullTitle);
-    // A short label would hide the drawback that the title names.
-    if (drawback !== undefined && copies === undefined) return labels.length > 0 ? { title } : { title, label: title };
-    const editLabel = isRenderedUnit || id === "leave-field" ? title : editLabelsByFixId[id];
-    const standardLabel = copies?.includes("--force-conflicts") ? "Force (copy command)" : copies && editLabel ? title : editLabel;
-    const label = standardLabel ?? title;
-    const fitsInRow = standardLabel !== undefined && !labels.includes(label) && [...labels, label].join(" | ").length <= maxChoiceRowLength;
-    if (labels.length > 0 && !fitsInRow) return { title };
-    labels.push(label);
-    return { title, label };
-  });
 }

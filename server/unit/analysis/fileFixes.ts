@@ -115,7 +115,11 @@ function listFixTargets(
  * Describes the file for use in a command; undefined if it is unsaved, is applied with other files, or has content other than
  * objects to apply.
  */
-function describeFileForCommand(analysis: FileAnalyzer, file: OpenFile, source: SavedFile["source"] | undefined): SavedFile | undefined {
+export function describeFileForCommand(
+  analysis: FileAnalyzer,
+  file: OpenFile,
+  source: SavedFile["source"] | undefined,
+): SavedFile | undefined {
   const isAppliedAlone = file.role.kind === "manifest" && file.role.listedBy === undefined;
   const cannotBeNamed = source === undefined || !isAppliedAlone || file.parts.length > maxFindingsPerMenu || file.parts.some(isUnparsable);
   const locatedObjects = cannotBeNamed ? [] : listObjects(analysis, file);

@@ -27,7 +27,10 @@ export function withSafeAdvice<F extends Finding>(finding: F, damage: string | u
   if (damage === undefined || adviceWithoutForce === undefined) return finding;
   // The finding's own damage is in its advice already.
   if (forceDamage !== undefined) return finding;
-  return rewordFinding(finding, { advice: `${adviceWithoutForce}. Don't force yet: that would also ${damage}` });
+  const { contested, isFromResolutions } = finding;
+  const offers = contested?.offers.map((offer) => (offer.needsReview ? { ...offer, isRecommended: false } : offer)) ?? [];
+  const advice = `${adviceWithoutForce}. Don't force yet: that would also ${damage}`;
+  return rewordFinding(finding, { advice, isFromResolutions, contested: contested && { ...contested, offers } });
 }
 
 /** Words a predicted finding for what becomes of its object. Undefined if it does not hold then. */

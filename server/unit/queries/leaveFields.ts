@@ -18,9 +18,8 @@ import { type LeavingResult, leaveFieldToOwner } from "../builds/fixes/leave/lea
 import type { FoundEdit } from "../builds/fixes/leave/search.ts";
 import { listFindingsFromFile } from "../builds/sourceLocations.ts";
 import type { OpenFile } from "../openFiles/openFile.ts";
+import type { FileEdits } from "../types/fileEdits.ts";
 import type { FileFinding, FileFix, ObjectFinding, PlanFix } from "../types/findings.ts";
-import type { LocatedHover } from "../types/session.ts";
-import type { FileEdits } from "../types/unowned.ts";
 import type { QueryContext } from "./context.ts";
 
 /** The fix's title is not known without rendering, so a click on its hover link finds it by this text. */
@@ -52,21 +51,6 @@ export interface FixScope {
 
 export type MenuEntry = Pick<PlanFix, "id" | "preferred" | "copies" | "isShared" | "edits" | "refusal">;
 export type NewEntry = Omit<MenuEntry, "edits"> & Pick<FileFix, "title" | "link"> & { readonly files: readonly FileEdits[] };
-
-/** The hover link for a range whose fixes do not remove the field. A link cannot copy a command, so only server-side apply has one. */
-export function listLeaveLinks(scope: FixScope, range: Range, fixes: readonly FileFix[]): LocatedHover["fixes"] {
-  if (hasSufficientRemoval(scope.build, fixes)) return [];
-  for (const { finding, snapshot } of listFindingsWithSnapshots(scope, range)) {
-    const field = snapshot.applier.decided && snapshot.applier.with === "server-side" ? findLeavableField(snapshot, finding) : undefined;
-    if (!field?.isCertain) continue;
-    // The link repeats the words of the advice above it.
-    const isRemoval = finding.removalResult !== undefined && !needsIgnoreRule(snapshot, field.conflict);
-    // In a values file, "the field" alone would be taken for the line under the pointer.
-    const removalLink = scope.build?.release === undefined ? "Remove the field" : "Remove the field from the chart";
-    return [{ title: leaveFieldLink, link: isRemoval ? removalLink : leaveFieldLink }];
-  }
-  return [];
-}
 
 /** The findings in a range of a file that is rendered, or that a deployer applies. */
 export function listFindingsWithSnapshots(

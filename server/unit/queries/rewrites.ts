@@ -45,13 +45,13 @@ export async function planFileRewrites(
 
 /** A field is listed for the file that sets it, and its edits may be in other files. The last rewrite only carries the unit's outcome. */
 async function planUnownedRewrites(scope: FixScope): Promise<readonly FileRewrite[]> {
-  const { fields, files, resolutions, verdict } = await planUnitRemoval(scope, {});
+  const { fields, files, disputes, verdict } = await planUnitRemoval(scope, {});
   const paths = new Set([...fields.map(({ file }) => file), ...files.map(({ path }) => path)]);
   const rewrites = [...paths].map((file): FileRewrite => {
     const { text = scope.build?.rendering.files.get(file) ?? scope.file.text, edits = [] } = files.find(({ path }) => path === file) ?? {};
     return { file, text, edits, fields: fields.filter((field) => field.file === file), resolved: [] };
   });
-  const unowned = verdict && { resolutions, verdict, file: scope.build === undefined ? getPlanFileName(scope.file) : undefined };
+  const unowned = verdict && { disputes, verdict, file: scope.build === undefined ? getPlanFileName(scope.file) : undefined };
   return unowned === undefined ? rewrites : [...rewrites, { file: "", text: "", edits: [], fields: [], resolved: [], unowned }];
 }
 

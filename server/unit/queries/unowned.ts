@@ -1,20 +1,22 @@
 /** "Remove Fields I Don't Own" for an open file: finds the plain file, overlay or release that is meant, and plans the removal for it. */
 
-import { formatList } from "../../../shared/ownership/words.ts";
-import type { UnitChoice } from "../../../shared/protocol/fixes.ts";
+import { formatList, formatShortFieldPath } from "../../../shared/ownership/words.ts";
+import type { UnitChoice } from "../../../shared/protocol/review.ts";
 import { joinCommandsToRunFirst } from "../analysis/commandFixes.ts";
 import { listObjects } from "../analysis/fileObjects.ts";
-import type { UnitBuild } from "../builds/builds.ts";
-import { findUnitProblem, isOwnUnit, listBuilds } from "../builds/fileUnits.ts";
+import { findUnitProblem } from "../builds/fileUnits.ts";
 import type { LocatedObject, OpenFile } from "../openFiles/openFile.ts";
 import { getPlanFileName } from "../plan/fragment.ts";
 import type { RemoveUnownedFieldsOptions, UnitRemoval, UnownedFieldRemoval } from "../types/unowned.ts";
 import { noObjectHereMessage, type QueryContext } from "./context.ts";
-import { collectUnrenderedTexts, type FixScope } from "./leaveFields.ts";
+import { getUnitId, listScopes, withWholeUnit } from "./fileScopes.ts";
+import type { FixScope } from "./leaveFields.ts";
+import { findFieldDispute } from "./resolutions/fieldDispute.ts";
+import { listScopeObjects } from "./resolutions/scopePlan.ts";
 import { listFindingsInSameCluster } from "./shownFindings.ts";
+import { selectDisputes } from "./unowned/disputeChoices.ts";
 import { planLineRemovals, unparsedMessage } from "./unowned/lineRemovals.ts";
 import { fetchPendingLiveObjects } from "./unowned/liveReads.ts";
-import { listResolutions } from "./unowned/resolutions.ts";
 import { listLineRemovals, planUnitRemoval, removeFields } from "./unowned/unitRemoval.ts";
 
 export function getUnownedFields(
@@ -47,12 +49,9 @@ export async function planRemovalInOpenFile(
 }
 
 async function planRemovalInUnit(context: QueryContext, file: OpenFile, options: RemoveUnownedFieldsOptions): Promise<UnownedFieldRemoval> {
-  const { offset, unit } = options;
+  const { offset } = options;
   const { version } = file;
-  const scopes =
-    offset === undefined
-      ? listScopes(context, file).filter((scope) => unit === undefined || getUnitId(scope) === unit)
-      : [{ context, file, build: context.findBuildAt(file, offset) }];
+  const scopes = selectScopes(context, file, options);
   const choices = scopes.length > 1 ? await listChoices(scopes) : [];
   const scope = scopes.find((candidate) => getUnitId(candidate) === choices[0]?.unit) ?? scopes[0];
   const refuse = (problem: string): UnownedFieldRemoval =>
@@ -72,53 +71,27 @@ async function planRemovalInUnit(context: QueryContext, file: OpenFile, options:
   return toOpenFileRemoval(scope, version, removal);
 }
 
-const emptyRemoval: UnitRemoval = { isExportedLiveObject: false, problems: [], fields: [], resolutions: [], files: [] };
+const emptyRemoval: UnitRemoval = { isExportedLiveObject: false, problems: [], fields: [], disputes: [], files: [] };
 
-/** Lists the units that apply the file, or else the file as a plain manifest, and then the releases that it configures. */
-function listScopes(context: QueryContext, file: OpenFile): readonly FixScope[] {
-  const units = context.builds.listUnits(file);
-  const builds = listBuilds(units, "applies", "candidate", "configures");
-  const isPlain = !units.some(isOwnUnit) && (builds.length === 0 || listObjects(context.analysis, file).length > 0);
-  return [...(isPlain ? [undefined] : []), ...builds].map((build) => ({ context, file, build }));
-}
-
-function getUnitId({ file, build }: FixScope): string {
-  return build?.unit.id ?? file.uri;
+function selectScopes(context: QueryContext, file: OpenFile, { offset, unit, review }: RemoveUnownedFieldsOptions): readonly FixScope[] {
+  if (offset !== undefined) return [{ context, file, build: context.findBuildAt(file, offset) }];
+  const scopes = listScopes(context, file);
+  if (unit !== undefined) return scopes.filter((scope) => getUnitId(scope) === unit);
+  const focused = review?.focus && findFieldDispute(context, file, review.focus);
+  return focused === undefined ? scopes : [{ context, file, build: focused.target.object.scope.build }];
 }
 
 /** Lists the units that have something to fix. No edit is searched for yet. */
 async function listChoices(scopes: readonly FixScope[]): Promise<readonly UnitChoice[]> {
   const listFieldNames = async (whole: FixScope): Promise<readonly string[]> => {
-    const { analysis } = whole.context;
-    const rows = [
-      ...listLineRemovals(whole, {}).flatMap(({ fields }) => fields),
-      ...listResolutions(listObjects(analysis, whole.file), analysis).map(({ row }) => row),
-    ];
-    return [...new Set(rows.flatMap(({ state, name }) => (state === "locked" ? [] : name)))];
+    const fields = listLineRemovals(whole, {}).flatMap((removal) => removal.fields.filter(({ state }) => state !== "locked"));
+    const disputes = selectDisputes(listScopeObjects(whole), {});
+    return [...new Set([...fields.map(({ name }) => name), ...disputes.map(({ finding }) => formatShortFieldPath(finding.path))])];
   };
   const fieldNames = await Promise.all(scopes.map((scope) => withWholeUnit(scope, listFieldNames)));
   return scopes.flatMap((scope, index) => {
     const [names = [], name] = [fieldNames[index], scope.build?.name ?? "This file"];
     return names.length === 0 ? [] : { unit: getUnitId(scope), name, description: formatList(names) };
-  });
-}
-
-/** Calls `use` with the file that is applied, and all its live objects. A file's build may hold only the objects that the file affects. */
-async function withWholeUnit<T>({ context, file, build }: FixScope, use: (whole: FixScope) => Promise<T>): Promise<T> {
-  const readAndUse = async (wholeBuild: UnitBuild | undefined): Promise<T> => {
-    const appliedFile = wholeBuild?.file ?? file;
-    await fetchPendingLiveObjects(context, appliedFile);
-    return use({ context, file: appliedFile, build: wholeBuild });
-  };
-  if (build === undefined || (!context.builds.isPartial(build.file) && !build.rendering.hasPendingEdits)) return readAndUse(build);
-  const { rendering } = await build.renderEdited({ texts: collectUnrenderedTexts(context, build), trace: "fields" });
-  // The file's own build knows its earlier texts, by which a merge tells the user's changes from those of others.
-  const isWhole = rendering.objects.length === build.rendering.objects.length && !build.rendering.hasPendingEdits;
-  if (isWhole) return readAndUse(build);
-  return context.builds.withTemporaryBuild({ ...build, rendering, omittedObjectCount: 0 }, file, async (wholeBuild) => {
-    await context.flushReads(wholeBuild.file);
-    await context.sources.kinds.whenRequestsFinish();
-    return readAndUse(wholeBuild);
   });
 }
 
@@ -134,6 +107,7 @@ function toOpenFileRemoval(scope: FixScope, version: number, { files, ...removal
     unitName: build?.name,
     edits: files.find((edited) => edited.path === path)?.edits ?? [],
     furtherFiles: files.filter((edited) => edited.path !== path),
+    sourceUris: [file.uri, ...[...(build?.rendering.files.keys() ?? [])].flatMap((source) => build?.findOpenFileUri(source) ?? [])],
     version,
   };
 }

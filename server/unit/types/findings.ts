@@ -6,9 +6,9 @@ import type { Finding } from "../../../shared/ownership/finding.ts";
 import type { Fix } from "../../checks/fixes/public.ts";
 import type { SourceLocation } from "../../repository/deployers/public.ts";
 import type { DisablingChartValue } from "../../repository/render/public.ts";
+import type { FileEdits } from "./fileEdits.ts";
 import type { LossRemedies } from "./remedies.ts";
 import type { DisputeReport } from "./resolutions.ts";
-import type { FileEdits } from "./unowned.ts";
 
 /** A finding of a plan, located in one of the unit's source files. */
 export type PlanFinding = InPlan & (AboutObject | AboutUnit);

@@ -340,7 +340,7 @@ export interface FileRewrite {
   /** For a `KeepLiveRewrite`. `matchedPaths` are those of its paths that name a field. */
   readonly keptLive?: { readonly outcomes: readonly KeepLiveOutcome[]; readonly matchedPaths: readonly string[] };
   /** For the removal of unowned fields. `file` is set for a plain manifest, whose verdict names no unit. */
-  readonly unowned?: Required<Pick<UnitRemoval, "resolutions" | "verdict">> & { readonly file: string | undefined };
+  readonly unowned?: Required<Pick<UnitRemoval, "disputes" | "verdict">> & { readonly file: string | undefined };
 }
 
 /** Enables the optional parts of a plan, which cost time or memory and which only some callers need. */

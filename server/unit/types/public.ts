@@ -1,6 +1,7 @@
 /** What other groups may use of this folder: the types of plans, findings and sessions. */
 
 export type { ChangedFile } from "./changedFiles.ts";
+export type { FileEdits } from "./fileEdits.ts";
 export type { FileFinding, FileFix, FileOperation, ObjectFinding, PlanFinding, PlanFix, UnitFinding } from "./findings.ts";
 export type { FieldSite, LinkedReference, ObjectLinks } from "./links.ts";
 export type {
@@ -28,7 +29,7 @@ export type {
   UnitFilter,
 } from "./plan.ts";
 export type { FileChanges, FixStep, KeepRemedy, LossRemedies } from "./remedies.ts";
-export type { DisputeReport, ObjectEffects, Preview, Resolution, ResolutionRequest } from "./resolutions.ts";
+export type { DisputeReport, Preview, Resolution, ResolutionRequest } from "./resolutions.ts";
 export type {
   DryRunProposal,
   ExplainedWrite,
@@ -42,4 +43,4 @@ export type {
   SessionHost,
   SessionOptions,
 } from "./session.ts";
-export type { FileEdits, RemoveUnownedFieldsOptions, UnownedFieldRemoval } from "./unowned.ts";
+export type { LocatedUnownedField, RemoveUnownedFieldsOptions, ReviewedDispute, UnownedFieldRemoval } from "./unowned.ts";

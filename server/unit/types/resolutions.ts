@@ -1,10 +1,11 @@
 /** The resolutions of a plan's findings, and the recipe that combines the chosen ones. All of them have passed their simulation. */
 
+import type { Intent } from "../../../shared/intents.ts";
 import type { ObjectKey } from "../../../shared/manifest/model.ts";
 import type { ChangedBy } from "../../../shared/ownership/authorship.ts";
 import type { AdvisedCommand, Finding } from "../../../shared/ownership/finding.ts";
-import type { Consequence, Dispute, Intent, LaterEdit, NextApply, OptionText } from "../../checks/resolutions/public.ts";
-import type { FileEdits } from "./unowned.ts";
+import type { Consequence, Dispute, LaterEdit, NextApply, OptionText } from "../../checks/resolutions/public.ts";
+import type { FileEdits } from "./fileEdits.ts";
 
 /** Asks a plan for resolutions. Trying one may render the unit several times. */
 export interface ResolutionRequest {

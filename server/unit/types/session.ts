@@ -229,7 +229,7 @@ export interface LocatedLens {
 
 export type LensStep = { readonly title: string } & (
   | { readonly runs: "menu" }
-  /** Without the ID of a unit, it covers the lens's object. */
+  /** Without the ID of a unit, it covers the lens's file. */
   | { readonly runs: "removeUnowned"; readonly unit?: string }
   /** The quick fix with this title at this offset. */
   | { readonly runs: "quickFix"; readonly fixTitle: string; readonly offset: number }

@@ -1,15 +1,19 @@
 import type { FieldPath } from "../../../shared/fieldpath/pathElement.ts";
 import type { Range, TextEdit } from "../../../shared/manifest/model.ts";
 import type { AdvisedCommand } from "../../../shared/ownership/finding.ts";
-import type { ResolutionRow, UnitChoice, UnownedFieldRow, VerdictAfterEdits } from "../../../shared/protocol/fixes.ts";
+import type { ReviewFocus, UnitChoice, VerdictAfterEdits } from "../../../shared/protocol/review.ts";
+import type { UnownedField } from "../../checks/fixes/public.ts";
+import type { FileEdits } from "./fileEdits.ts";
+import type { ObjectFinding, PlanFinding } from "./findings.ts";
+import type { DisputeReport, Preview } from "./resolutions.ts";
 
 export interface RemoveUnownedFieldsOptions {
   /** An offset in the object to clean up. Absent: all objects of the file, or of its overlay or release. */
   readonly offset?: number | undefined;
   /** The ID of the unit to fix, if the file belongs to several. */
   readonly unit?: string | undefined;
-  /** The IDs of the fields and resolutions that the user selected. If absent, all that are safe are selected. */
-  readonly ticked?: readonly string[] | undefined;
+  /** Set if the user reviews the result. Without it, the safe removals and additions are made, and nothing is asked. */
+  readonly review?: ReviewRequest | undefined;
   /** Plans only what deleting lines of this file achieves. For requests that editors send as the cursor moves. */
   readonly skipsRendering?: boolean;
   /** Leaves the fields unticked that need a command, for an editor that cannot copy one. */
@@ -18,13 +22,11 @@ export interface RemoveUnownedFieldsOptions {
   readonly keepsManualEdits?: boolean;
 }
 
-/** The edits of one file. `uri` is set if the file is open. */
-export interface FileEdits {
-  readonly path: string;
-  readonly uri: string | undefined;
-  /** The text that `edits` apply to. */
-  readonly text: string;
-  readonly edits: readonly TextEdit[];
+export interface ReviewRequest {
+  /** What the user has chosen, by the ID of a row: an intent, `removeChoice`, or anything else for nothing. Other rows take the recommendation. */
+  readonly choices: ReadonlyMap<string, string>;
+  /** The field from which the review was opened. Fields that nobody contests are then left alone. */
+  readonly focus?: ReviewFocus | undefined;
 }
 
 /** What "Remove Fields I Don't Own" does to a plain file, an overlay or a release. */
@@ -33,12 +35,22 @@ export interface UnitRemoval {
   /** Why the owners of some objects are not known, one sentence each. */
   readonly problems: readonly string[];
   readonly fields: readonly LocatedUnownedField[];
-  readonly resolutions: readonly ResolutionRow[];
+  readonly disputes: readonly ReviewedDispute[];
   readonly files: readonly FileEdits[];
+  /** All steps and what they change. Absent if they were not simulated together, or do not work together. */
+  readonly preview?: Preview | undefined;
+  /** The whole command of the apply, if it needs an option and is known. */
+  readonly applyLine?: string | undefined;
   /** Absent if the edits were not simulated. */
   readonly verdict?: VerdictAfterEdits;
-  /** See `UnownedFieldsPreview.verdictNow`. */
-  readonly verdictNow?: string;
+}
+
+export interface ReviewedDispute {
+  /** The ID of the `ContestedField`. */
+  readonly id: string;
+  /** The ID that the field has among the unowned ones, if it is one. */
+  readonly fieldId: string;
+  readonly finding: ObjectFinding<PlanFinding> & { readonly dispute: DisputeReport };
 }
 
 /** The removal as seen from an open file. */
@@ -55,10 +67,19 @@ export interface UnownedFieldRemoval extends Omit<UnitRemoval, "files"> {
   readonly furtherFiles?: readonly FileEdits[];
   /** The command to run before the next apply, if a ticked field needs one. It includes those that earlier edits still need. */
   readonly copies?: string;
+  /** The open files that the unit is made from. */
+  readonly sourceUris: readonly string[];
   readonly version: number;
 }
 
-export interface LocatedUnownedField extends UnownedFieldRow {
+export interface LocatedUnownedField extends Pick<UnownedField, "cause" | "state" | "reason"> {
+  readonly id: string;
+  readonly objectId: string;
+  /** The object's display name, such as "Deployment shop/web". */
+  readonly object: string;
+  readonly name: string;
+  /** Whether it is removed unless the user chooses otherwise. */
+  readonly isSafeToRemove: boolean;
   readonly path: FieldPath;
   /** The file that sets the field, and the field's range in it. */
   readonly file: string;

@@ -10,6 +10,7 @@ import { equalValues } from "../../../../shared/fieldpath/compare.ts";
 import type { FieldPath } from "../../../../shared/fieldpath/pathElement.ts";
 import { printPath } from "../../../../shared/fieldpath/printPath.ts";
 import { has } from "../../../../shared/fieldpath/set.ts";
+import { labelIntent } from "../../../../shared/intents.ts";
 import { dropFields } from "../../../../shared/manifest/dropFields.ts";
 import { predictObjectAfterApply } from "../../../../shared/ownership/fields/droppedFields.ts";
 import { isFilledByClusterIfOmitted } from "../../../../shared/ownership/fields/injectedFields.ts";
@@ -24,7 +25,6 @@ import { isRequiredField } from "../../../../shared/ownership/writes/withoutFiel
 import { listValueChildren, type MapFieldOrListItem, typeAtPath, valueAtPath } from "../../../../shared/typed/atPath.ts";
 import { selectAdvisedIntents } from "../../resolutions/advice.ts";
 import { findDisputeOfField } from "../../resolutions/dispute.ts";
-import { labelIntent } from "../../resolutions/model.ts";
 import { buildLastAppliedRemoval } from "../../rules/advice/lastApplied.ts";
 import { findResetPrevention, keepsWritingField, withoutManifestFields } from "../leaveField.ts";
 import { breaksObjectCreation } from "../simulate.ts";

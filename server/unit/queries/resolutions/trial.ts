@@ -28,6 +28,7 @@ import {
   withLiveValues,
 } from "../../../checks/resolutions/public.ts";
 import { findCommandHarm } from "../../../checks/rules/public.ts";
+import type { FileEdits } from "../../types/fileEdits.ts";
 import type { ObjectEffects, Preview } from "../../types/resolutions.ts";
 import type { EditedObjects } from "./editedObjects.ts";
 import { readEditedObjects } from "./editedObjects.ts";
@@ -43,21 +44,36 @@ export interface Trial {
   readonly isAccepted: boolean;
   /** Whether it destroys something that another manager holds. */
   readonly destroysOthersData: boolean;
+  /** Whether a conflict has no choice. Force would decide that one too. */
+  readonly hasOpenConflict: boolean;
+  readonly steps: Steps;
 }
+
+/** What is done before an apply, and its options. */
+export interface Steps {
+  readonly files: readonly FileEdits[];
+  /** By the ID of their object. */
+  readonly commands: ReadonlyMap<string, readonly AdvisedCommand[]>;
+  readonly options: readonly ApplyOption[];
+}
+
+export const noSteps: Steps = { files: [], commands: new Map(), options: [] };
 
 export interface TriedChoice extends WrittenChoice, Pick<Outcome, "nextApply" | "laterEdit"> {}
 
 /**
  * With `coversWholeApply`, the effects also have the objects that the apply changes in any case, and a conflict without a choice stays open.
- * Otherwise force takes every conflict, as it does if the one resolution is carried out alone.
+ * Otherwise force takes every conflict, as it does if the one resolution is carried out alone. The choices build on `earlier`.
  */
 export async function tryChoices(
-  objects: readonly UnitObject[],
+  unitObjects: readonly UnitObject[],
   choices: readonly Choice[],
   coversWholeApply: boolean,
+  earlier: Steps = noSteps,
 ): Promise<Trial | SimulationFailure> {
-  const written = await writeChoices(choices);
+  const written = await writeChoices(choices, earlier.files);
   if ("failure" in written) return written;
+  const objects = coversWholeApply || !choices.every(staysInObject) ? unitObjects : choices.map(({ object }) => object);
   const edited = await readEditedObjects(objects, written.files);
   if ("failure" in edited) return edited;
   const options = [
@@ -70,10 +86,13 @@ export async function tryChoices(
     return action === "fail" ? coversWholeApply || options.length > 0 : coversWholeApply && (action === "update" || action === "replace");
   };
   const results: ObjectTrial[] = [];
+  const commands = new Map(earlier.commands);
   for (const object of objects.filter(isReached)) {
-    const result = tryObject(object, edited, choicesByObject.get(object) ?? [], options, coversWholeApply);
-    if (result !== undefined && "failure" in result) return result;
-    if (result !== undefined) results.push(result);
+    const result = tryObject(object, { edited, earlier, options }, choicesByObject.get(object) ?? [], coversWholeApply);
+    if (result === undefined) continue;
+    if ("failure" in result) return result;
+    results.push(result);
+    commands.set(object.located.summary.id, result.commands);
   }
   const snapshot = written.choices.find(({ proposal }) => proposal.options !== undefined)?.dispute.snapshot;
   return {
@@ -81,17 +100,24 @@ export async function tryChoices(
       files: written.files,
       editTexts: written.choices.flatMap(({ editText }) => editText ?? []),
       publicTexts: written.choices.flatMap(listPublicTexts),
-      commands: results.flatMap(({ commands }) => commands),
+      commands: [...new Map([...commands.values()].flat().map((command) => [command.line, command])).values()],
       options: snapshot === undefined ? [] : options.map((option) => describeOption(snapshot, option, options)),
       effects: [...results.map(({ effects }) => effects), ...edited.created].filter(({ consequences }) => consequences.length > 0),
     },
     choices: results.flatMap((result) => result.choices),
     isAccepted: results.every(({ isAccepted }) => isAccepted),
     destroysOthersData: results.some(({ destroysOthersData }) => destroysOthersData),
+    hasOpenConflict: results.some(({ hasOpenConflict }) => hasOpenConflict),
+    steps: { files: written.files, commands, options },
   };
 }
 
-interface ObjectTrial extends Pick<Trial, "choices" | "isAccepted" | "destroysOthersData"> {
+/** Whether a choice can reach no other object: it edits a plain manifest that no deployer renders, and has no option of the apply. */
+function staysInObject({ object: { scope }, proposal }: Choice): boolean {
+  return scope.build === undefined && scope.file.deployers.length === 0 && proposal.options === undefined;
+}
+
+interface ObjectTrial extends Pick<Trial, "choices" | "isAccepted" | "destroysOthersData" | "hasOpenConflict"> {
   readonly commands: readonly AdvisedCommand[];
   readonly effects: ObjectEffects;
 }
@@ -99,9 +125,8 @@ interface ObjectTrial extends Pick<Trial, "choices" | "isAccepted" | "destroysOt
 /** Undefined for an object that is not compared with a live one, such as a hook. */
 function tryObject(
   object: UnitObject,
-  edited: EditedObjects,
+  { edited, earlier, options }: { readonly edited: EditedObjects; readonly earlier: Steps; readonly options: readonly ApplyOption[] },
   choices: readonly WrittenChoice[],
-  options: readonly ApplyOption[],
   keepsConflictsOpen: boolean,
 ): ObjectTrial | SimulationFailure | undefined {
   const snapshot = choices[0]?.dispute.snapshot ?? getSnapshot(object);
@@ -111,19 +136,28 @@ function tryObject(
   // A generated object gets another name with its content, so nothing contests the new one.
   if (editedSnapshot === "renamed") {
     const triedChoices = choices.map((choice): TriedChoice => ({ ...choice, nextApply: "holds", laterEdit: "arrives" }));
-    return { choices: triedChoices, commands: [], effects: { object: key, consequences: [] }, isAccepted: true, destroysOthersData: false };
+    return {
+      choices: triedChoices,
+      commands: [],
+      effects: { object: key, consequences: [] },
+      isAccepted: true,
+      destroysOthersData: false,
+      hasOpenConflict: false,
+    };
   }
-  const commands = planCommands(
+  const ownCommands = planCommands(
     snapshot,
     choices.flatMap(({ proposal }) => proposal.liveChange ?? []),
   );
+  const commands = ownCommands && [...(earlier.commands.get(object.located.summary.id) ?? []), ...ownCommands];
   const likelyReleased = snapshot.likelyReleased ?? snapshot.object.value;
   const commanded = commands && withCommands(editedSnapshot === snapshot ? snapshot : { ...editedSnapshot, likelyReleased }, commands);
-  if (commands === undefined || commanded === undefined) return { failure: "no command was found that the API server accepts" };
+  if (ownCommands === undefined || commands === undefined || commanded === undefined)
+    return { failure: "no command was found that the API server accepts" };
   const isChosen = (path: FieldPath): boolean => choices.some(({ dispute }) => equalPaths(dispute.field.path, path));
   const openPaths = keepsConflictsOpen ? predict(commanded).conflicts.flatMap(({ path }) => (isChosen(path) ? [] : [path])) : [];
   const prepared = withApplyOptions(withLiveValues(commanded, openPaths), options);
-  const [harm] = commands.flatMap(({ effect }) => findCommandHarm(effect, snapshot) ?? []);
+  const [harm] = ownCommands.flatMap(({ effect }) => findCommandHarm(effect, snapshot) ?? []);
   if (harm !== undefined) return { failure: `its command would ${harm}` };
   const triedChoices: TriedChoice[] = [];
   for (const choice of choices) {
@@ -140,6 +174,7 @@ function tryObject(
     choices: triedChoices,
     commands,
     effects: { object: key, consequences },
+    hasOpenConflict: openPaths.length > 0,
     isAccepted: openPaths.length === 0 && ["unchanged", "changes", "creates"].includes(verdict),
     destroysOthersData: destroyedPaths.some((path) => !isDecidedElsewhere(object, choices, path)),
   };

@@ -15,10 +15,10 @@ import type { TextsByPath } from "../../builds/fixes/leave/candidate.ts";
 import { leaveFieldToOwner } from "../../builds/fixes/leave/leaveField.ts";
 import type { OpenFile } from "../../openFiles/openFile.ts";
 import { getPlanFileName } from "../../plan/fragment.ts";
-import type { FileEdits } from "../../types/unowned.ts";
-import { findUnitToEdit, toFileEdits } from "../leaveFields.ts";
+import type { FileEdits } from "../../types/fileEdits.ts";
+import { collectUnrenderedTexts, findUnitToEdit, toFileEdits } from "../leaveFields.ts";
 import { findSourceFile } from "../sourceFiles.ts";
-import { simulateEditedFile } from "../unowned/editedTexts.ts";
+import { listEditedTexts, simulateEditedFile } from "../unowned/editedTexts.ts";
 import type { Choice, UnitDispute } from "./unitObjects.ts";
 
 export interface WrittenChoices {
@@ -34,6 +34,8 @@ export interface WrittenChoice extends Choice {
   readonly instruction?: string;
   /** Set if the edit also changes other units, which are not simulated, or other fields, which may hold an edit of the user's. */
   readonly hasSideEffects?: true;
+  /** Set if `editText` names something else that the user must accept, such as one reset of the value. */
+  readonly hasDrawback?: true;
 }
 
 interface TextChange extends Omit<WrittenChoice, keyof UnitDispute> {
@@ -41,8 +43,13 @@ interface TextChange extends Omit<WrittenChoice, keyof UnitDispute> {
   readonly textsBefore: TextsByPath;
 }
 
-export async function writeChoices(choices: readonly Choice[]): Promise<WrittenChoices | SimulationFailure> {
-  const texts = new Map<string, string>();
+/** The result's files include `earlierFiles`, the edits that the choices build on. */
+export async function writeChoices(
+  choices: readonly Choice[],
+  earlierFiles: readonly FileEdits[],
+): Promise<WrittenChoices | SimulationFailure> {
+  const texts = new Map(listEditedTexts(earlierFiles));
+  const filesByPath = new Map(earlierFiles.map((file) => [file.path, file]));
   const originalTexts = new Map<string, string>();
   const writtenChoices: WrittenChoice[] = [];
   for (const choice of choices) {
@@ -50,14 +57,14 @@ export async function writeChoices(choices: readonly Choice[]): Promise<WrittenC
     if ("failure" in change) return change;
     const { texts: editedTexts, textsBefore, ...written } = change;
     for (const [path, text] of editedTexts) {
-      if (!originalTexts.has(path)) originalTexts.set(path, textsBefore.get(path) ?? "");
+      if (!originalTexts.has(path)) originalTexts.set(path, filesByPath.get(path)?.text ?? textsBefore.get(path) ?? "");
       texts.set(path, text);
     }
     writtenChoices.push({ ...choice, ...written });
   }
   const context = choices[0]?.object.scope.context;
-  const files = [...texts].flatMap(([path, text]) => (context ? toFileEdits(context, path, originalTexts.get(path) ?? "", text) : []));
-  return { files, choices: writtenChoices };
+  for (const [path, text] of originalTexts) if (context) filesByPath.set(path, toFileEdits(context, path, text, texts.get(path) ?? text));
+  return { files: [...filesByPath.values()], choices: writtenChoices };
 }
 
 async function writeChoice(choice: Choice, texts: TextsByPath): Promise<TextChange | SimulationFailure> {
@@ -108,7 +115,12 @@ async function leaveByRendering(choice: Choice, earlierTexts: TextsByPath): Prom
   const { snapshot, field } = dispute;
   const unit = await findUnitToEdit(object.scope, snapshot);
   if (unit === undefined) return { failure: "its deployer's files cannot be rendered" };
-  const result = await leaveFieldToOwner(unit, snapshot, field, earlierTexts);
+  const result = await leaveFieldToOwner(
+    unit,
+    snapshot,
+    field,
+    new Map([...collectUnrenderedTexts(object.scope.context, unit), ...earlierTexts]),
+  );
   if ("reason" in result) return { failure: result.reason };
   const { texts, textsBefore, keepsField, instruction, drawback, otherUnitNames } = result;
   const written: Proposal = keepsField ? { intent: proposal.intent, leaving: "ignore-rule" } : { ...proposal, leaving: "removal" };
@@ -118,6 +130,7 @@ async function leaveByRendering(choice: Choice, earlierTexts: TextsByPath): Prom
     proposal: written,
     editText: fullInstruction.startsWith("remove it ") ? fullInstruction.replace("it", () => name) : `for ${name}, ${fullInstruction}`,
     instruction: fullInstruction,
+    ...(drawback !== undefined && { hasDrawback: true }),
     ...(otherUnitNames.length > 0 && { hasSideEffects: true }),
     texts,
     textsBefore,

@@ -14,7 +14,7 @@ import { findCounterpart } from "../../builds/fixes/keep/keepLiveValues.ts";
 import type { TextsByPath } from "../../builds/fixes/leave/candidate.ts";
 import type { LocatedObject, OpenFile } from "../../openFiles/openFile.ts";
 import { getPlanFileName } from "../../plan/fragment.ts";
-import type { FileEdits } from "../../types/unowned.ts";
+import type { FileEdits } from "../../types/fileEdits.ts";
 import type { FixScope } from "../leaveFields.ts";
 import { collectUnrenderedTexts, findUnitToEdit } from "../leaveFields.ts";
 

@@ -8,7 +8,7 @@ import { findFieldLocations } from "../../../../shared/manifest/locate.ts";
 import { type Range, shiftEdits, shiftRange } from "../../../../shared/manifest/model.ts";
 import { isManualEdit } from "../../../../shared/ownership/roles.ts";
 import type { Snapshot } from "../../../../shared/ownership/snapshot.ts";
-import { formatList, formatObjectKey, formatShortFieldPath } from "../../../../shared/ownership/words.ts";
+import { formatList, formatObjectKey, formatOwnerNames, formatShortFieldPath } from "../../../../shared/ownership/words.ts";
 import {
   findUnownedFields,
   isExportedFromCluster,
@@ -27,18 +27,20 @@ import { getPlanFileName } from "../../plan/fragment.ts";
 import type { LocatedUnownedField, RemoveUnownedFieldsOptions, UnownedFieldRemoval } from "../../types/unowned.ts";
 import { noObjectHereMessage } from "../context.ts";
 import type { FixScope } from "../leaveFields.ts";
-import type { PendingField } from "./pendingFields.ts";
+import { isRemovalChosen, type PendingField } from "./pendingFields.ts";
 
 function listObjectsFromFile({ context, file, build }: FixScope): readonly LocatedObject[] {
   const documents = build === undefined ? file.parts : listDocumentsFromFile(build, file);
   return documents.flatMap((yamlDocument) => context.analysis.listObjects(build?.file ?? file, yamlDocument));
 }
 
-interface LineRemovalOptions extends Omit<RemoveUnownedFieldsOptions, "offset"> {
+export interface LineRemovalOptions extends Omit<RemoveUnownedFieldsOptions, "offset"> {
   /** The objects to clean up. Absent: all that the file contributes to. */
   readonly objects?: readonly LocatedObject[] | undefined;
   /** An open template lists the fields that it prints. A whole unit lists each field once, at its value. */
   readonly includesTemplateLines?: true;
+  /** The IDs of the fields that only their resolutions may edit. They are listed, but not removed. */
+  readonly disputedIds?: ReadonlySet<string>;
 }
 
 /** Plans what deleting lines of this file achieves. The fields that need another edit are `pending`. */
@@ -52,7 +54,6 @@ export function planLineRemovals({ context, file, build }: FixScope, options: Li
     return createProblemResult(unparsedMessage);
   if (objects.length === 0) return createProblemResult(findUnitProblem(builds.listUnits(file)) ?? noObjectHereMessage);
   if (file.role.kind === "savedLive") return createProblemResult("This file is a saved live object. Copy it to another folder first");
-  const selectedIds = options.ticked && new Set(options.ticked);
   const objectRemovals = objects.map((object): LineRemoval => {
     const snapshot = analysis.getSnapshot(object);
     if (snapshot === undefined) return { ...emptyFieldRemoval, problems: [findUnitProblem(builds.listUnits(file)) ?? noLiveObjectMessage] };
@@ -62,7 +63,7 @@ export function planLineRemovals({ context, file, build }: FixScope, options: Li
         : createRenderedFieldEditor(build, file, object, snapshot, includesTemplateLines);
     const hasDeployer = sources.appliers.findDeployer(object.file, snapshot.live) !== undefined;
     const target = { object, snapshot, file, build, hasDeployer };
-    return fieldEditor === undefined ? emptyFieldRemoval : planObjectFieldRemoval(target, fieldEditor, selectedIds, options);
+    return fieldEditor === undefined ? emptyFieldRemoval : planObjectFieldRemoval(target, fieldEditor, options);
   });
   return mergeLineRemovals(objectRemovals);
 }
@@ -82,9 +83,9 @@ export interface LineRemoval extends Pick<UnownedFieldRemoval, "isExportedLiveOb
   readonly pending: readonly PendingField[];
 }
 
-/** Identifies a field among the requests of one preview, during which no text changes. */
-export function getFieldId({ yamlDocument, objectIndex }: LocatedObject, path: FieldPath): string {
-  return `${yamlDocument.start} ${objectIndex} ${printPath(path)}`;
+/** Identifies a field among the requests of one review, also across edits of its file. */
+export function getFieldId({ summary }: LocatedObject, path: FieldPath): string {
+  return `${summary.id} ${printPath(path)}`;
 }
 
 const emptyFieldRemoval: LineRemoval = { isExportedLiveObject: false, fields: [], edits: [], problems: [], pending: [] };
@@ -150,8 +151,7 @@ interface RemovalTarget extends Pick<PendingField, "snapshot" | "file" | "build"
 function planObjectFieldRemoval(
   target: RemovalTarget,
   fieldEditor: ObjectFieldEditor,
-  selectedIds: ReadonlySet<string> | undefined,
-  { skipsCommands, keepsManualEdits }: LineRemovalOptions,
+  { skipsCommands, keepsManualEdits, review, disputedIds }: LineRemovalOptions,
 ): LineRemoval {
   const { object, snapshot } = target;
   const pending: PendingField[] = [];
@@ -168,11 +168,17 @@ function planObjectFieldRemoval(
     const range = fieldEditor.locateField(path);
     if (range === undefined) return [];
     const id = getFieldId(object, path);
-    const row = { ...field, id, file: getPlanFileName(target.file), range, object: name, name: formatShortFieldPath(path) };
+    const place = { id, objectId: object.summary.id, file: getPlanFileName(target.file), range };
+    const row = { ...field, ...place, object: name, name: formatShortFieldPath(path), isSafeToRemove: false };
     if (field.state === "locked") return [row];
     if (needsRendering(target, field, refusalReasonByPath.has(path), fieldEditor.overlaysSharingFile.length > 0)) {
-      pending.push({ ...target, row, field: { path, managers: field.owners }, isSafeToRemove: field.state === "ticked" });
-      return [{ ...row, state: "unticked" }];
+      const ownedField = { path, managers: field.owners };
+      const isKeptWriting = keepsWritingField(snapshot, ownedField);
+      // For a controller's field, the reason is about deleting the line, which is not what is done here.
+      const reason = isKeptWriting ? `set by ${formatOwnerNames(snapshot, field.owners)}` : field.reason;
+      const pendingRow = { ...row, reason, state: "unticked", isSafeToRemove: field.state === "ticked" || isKeptWriting } as const;
+      if (!disputedIds?.has(id)) pending.push({ ...target, row: pendingRow, field: ownedField });
+      return [pendingRow];
     }
     const sharedFileReason =
       fieldEditor.overlaysSharingFile.length > 0 && cause !== "serverSet"
@@ -181,8 +187,10 @@ function planObjectFieldRemoval(
     const reason = [field.reason, refusalReasonByPath.get(path) ?? sharedFileReason].filter(Boolean).join("; ");
     const isKept =
       (field.command && skipsCommands) || (keepsManualEdits && field.lack !== undefined && isManualEdit(snapshot, field.owners));
-    const isTicked = selectedIds?.has(id) ?? (field.state === "ticked" && sharedFileReason === undefined && !isKept);
-    return [{ ...row, reason, state: refusalReasonByPath.has(path) ? "locked" : isTicked ? "ticked" : "unticked" }];
+    if (refusalReasonByPath.has(path)) return [{ ...row, reason, state: "locked" }];
+    const isSafeToRemove = field.state === "ticked" && sharedFileReason === undefined && !isKept;
+    const isTicked = !disputedIds?.has(id) && isRemovalChosen(review, id, isSafeToRemove);
+    return [{ ...row, reason, isSafeToRemove, state: isTicked ? "ticked" : "unticked" }];
   });
   const { edits } = fieldEditor.removeFields(fields.flatMap(({ path, state }) => (state === "ticked" ? [path] : [])));
   return { isExportedLiveObject: isExportedFromCluster(snapshot), fields, edits, problems, pending };

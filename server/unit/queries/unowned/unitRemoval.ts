@@ -1,33 +1,133 @@
-/** "Remove Fields I Don't Own" for a whole plain file, overlay or release. The editor and `fix --unowned` both use this. */
+/**
+ * "Remove Fields I Don't Own" for a whole plain file, overlay or release, which is also the editor's review. Fields that nobody contests
+ * are removed first, and the resolutions of the others are written on top of that.
+ */
+
+import { groupBy } from "../../../../shared/fieldpath/collections.ts";
+import { isAtOrBelow } from "../../../../shared/fieldpath/pathElement.ts";
+import { formatList, formatShortFieldPath } from "../../../../shared/ownership/words.ts";
+import type { VerdictAfterEdits } from "../../../../shared/protocol/review.ts";
+import { toWrittenPath } from "../../../checks/fixes/public.ts";
+import { identifyDispute } from "../../../checks/resolutions/public.ts";
 import { hasFieldSetInFile } from "../../../repository/render/public.ts";
-import { listObjects } from "../../analysis/fileObjects.ts";
 import type { UnitBuild } from "../../builds/builds.ts";
-import type { LocatedObject, OpenFile } from "../../openFiles/openFile.ts";
+import type { OpenFile } from "../../openFiles/openFile.ts";
 import { getPlanFileName } from "../../plan/fragment.ts";
-import type { FileEdits, RemoveUnownedFieldsOptions, UnitRemoval } from "../../types/unowned.ts";
+import type { FileEdits } from "../../types/fileEdits.ts";
+import type { LocatedUnownedField, UnitRemoval } from "../../types/unowned.ts";
 import type { FixScope } from "../leaveFields.ts";
+import { composeApplyLine } from "../resolutions/applyLine.ts";
+import type { ResolvedDispute } from "../resolutions/resolveDispute.ts";
+import { listScopeObjects } from "../resolutions/scopePlan.ts";
+import { noSteps, type Steps, tryChoices } from "../resolutions/trial.ts";
+import type { UnitDispute, UnitObject } from "../resolutions/unitObjects.ts";
 import { findSourceFile } from "../sourceFiles.ts";
-import { type LineRemoval, mergeLineRemovals, planLineRemovals, unparsedMessage } from "./lineRemovals.ts";
+import { chooseResolution, maxDisputes, selectDisputes } from "./disputeChoices.ts";
+import {
+  getFieldId,
+  type LineRemoval,
+  type LineRemovalOptions,
+  mergeLineRemovals,
+  planLineRemovals,
+  unparsedMessage,
+} from "./lineRemovals.ts";
 import { leavePendingFields } from "./pendingFields.ts";
-import { listResolutions, resolveConflicts } from "./resolutions.ts";
 import { judgeApply } from "./verdict.ts";
 
-export interface UnitRemovalOptions extends Omit<RemoveUnownedFieldsOptions, "offset"> {
-  /** The objects to fix. Absent: all of them. The verdict is about all of them in any case. */
-  readonly objects?: readonly LocatedObject[] | undefined;
+/** The scope's file is the one that is applied: a plain manifest, or the rendered text of its build. The verdict is about all its objects. */
+export async function planUnitRemoval(scope: FixScope, options: LineRemovalOptions): Promise<UnitRemoval> {
+  const objects = listScopeObjects(scope);
+  const allDisputes = selectDisputes(objects, options);
+  const disputes = allDisputes.length > maxDisputes ? [] : allDisputes;
+  const lineRemovals = listLineRemovals(scope, { ...options, disputedIds: new Set(disputes.map(getDisputedFieldId)) });
+  const { isExportedLiveObject, problems } = mergeLineRemovals(lineRemovals);
+  // An export does not apply until it is cleaned, whichever of its fields the user starts from.
+  const removesFields = options.review?.focus === undefined || isExportedLiveObject;
+  const removal = { ...(await removeFields(scope, removesFields ? lineRemovals : [], options)), problems };
+  if (problems.includes(unparsedMessage)) return removal;
+  if (allDisputes.length > maxDisputes)
+    removal.problems = [...problems, `More than ${maxDisputes} fields are contested: choose for them with kubectl ownership resolve`];
+
+  const removed = toSteps(removal);
+  const resolved: ResolvedDispute[] = [];
+  for (const target of disputes.filter((dispute) => !isRemoved(dispute, removal.fields))) {
+    const row = removal.fields.find(({ id }) => id === getDisputedFieldId(target));
+    resolved.push(await chooseResolution(objects, target, row, removed, options));
+  }
+  if (removal.fields.length + resolved.length === 0) return removal;
+  const resolvedByFieldId = new Map(resolved.map((result) => [getDisputedFieldId(result.target), result]));
+  return {
+    ...removal,
+    fields: removal.fields.map((field) => followResolution(field, resolvedByFieldId.get(field.id))),
+    disputes: resolved.map(({ target, finding }) => ({
+      id: identifyDispute(target.dispute),
+      fieldId: getDisputedFieldId(target),
+      finding,
+    })),
+    ...(await combineSteps(scope, objects, resolved, removed, options.review !== undefined)),
+  };
 }
 
-/** The scope's file is the one that is applied: a plain manifest, or the rendered text of its build. */
-export async function planUnitRemoval(scope: FixScope, options: UnitRemovalOptions): Promise<UnitRemoval> {
-  const { context, file } = scope;
-  const lineRemovals = listLineRemovals(scope, options);
-  const isUnparsed = lineRemovals.some(({ problems }) => problems.includes(unparsedMessage));
-  const offered = isUnparsed ? [] : listResolutions(options.objects ?? listObjects(context.analysis, file), context.analysis);
-  const removal = await removeFields(scope, lineRemovals, options);
-  const { resolutions, files } = await resolveConflicts(scope, offered, removal, options.ticked);
-  const hasRows = removal.fields.length + resolutions.length > 0;
-  const edited = { ...removal, resolutions, files };
-  return hasRows ? { ...edited, ...(await judgeApply(scope, edited)) } : edited;
+function getDisputedFieldId({ object, dispute }: UnitDispute): string {
+  return getFieldId(object.located, toWrittenPath(dispute.snapshot, dispute.field.path));
+}
+
+function toSteps({ fields, files }: UnitRemoval): Steps {
+  const commands = fields.flatMap(({ state, objectId, command }) => (state === "ticked" && command ? { objectId, command } : []));
+  const groups = [...groupBy(commands, ({ objectId }) => objectId)];
+  return { ...noSteps, files, commands: new Map(groups.map(([id, group]) => [id, group.map(({ command }) => command)])) };
+}
+
+/** Whether the disputed field goes with a list item or map that is removed as a whole. */
+function isRemoved({ object, dispute }: UnitDispute, fields: readonly LocatedUnownedField[]): boolean {
+  return fields.some(
+    ({ state, objectId, path }) => state === "ticked" && objectId === object.located.summary.id && isAtOrBelow(dispute.field.path, path),
+  );
+}
+
+/** A contested field counts as removed if its resolution leaves it to its owner. */
+function followResolution(field: LocatedUnownedField, resolved: ResolvedDispute | undefined): LocatedUnownedField {
+  if (resolved === undefined) return field;
+  const { choice, finding } = resolved;
+  const leaving = finding.dispute.resolutions.find(({ intent }) => intent === "leave");
+  if (choice?.proposal.intent !== "leave") {
+    const obstacle = finding.dispute.failures.get("leave") ?? leaving?.editTexts.map((text) => `edit: ${text}`).join();
+    return field.isSafeToRemove && obstacle !== undefined ? { ...field, reason: `${field.reason}; ${obstacle}` } : field;
+  }
+  return {
+    ...field,
+    state: "ticked",
+    command: choice.proposal.liveChange && leaving?.commands.at(-1),
+    lack: choice.proposal.leaving === "ignore-rule" ? undefined : field.lack,
+    ...(choice.instruction !== undefined && { instruction: choice.instruction }),
+  };
+}
+
+async function combineSteps(
+  scope: FixScope,
+  objects: readonly UnitObject[],
+  resolved: readonly ResolvedDispute[],
+  removed: Steps,
+  isReviewed: boolean,
+): Promise<Pick<UnitRemoval, "files" | "preview" | "applyLine" | "verdict">> {
+  const choices = resolved.flatMap(({ choice }) => choice ?? []);
+  if (choices.length === 0 && !isReviewed) return { files: removed.files, verdict: await judgeApply(scope, removed, []) };
+  const trial = await tryChoices(objects, choices, true, removed);
+  if ("failure" in trial) return { files: [], verdict: { outcome: "fails", text: `These edits do not work together: ${trial.failure}` } };
+  const steps = trial.hasOpenConflict ? { ...trial.steps, options: [] } : trial.steps;
+  const preview = trial.hasOpenConflict ? { ...trial.preview, options: [] } : trial.preview;
+  const verdict = (isReviewed ? askForChoices(resolved) : undefined) ?? (await judgeApply(scope, steps, preview.options, preview.effects));
+  return { files: steps.files, preview, applyLine: composeApplyLine(scope, steps.options), verdict };
+}
+
+/** Undefined unless the apply fails for a field that has choices, of which none is taken. */
+function askForChoices(resolved: readonly ResolvedDispute[]): VerdictAfterEdits | undefined {
+  const open = resolved.filter(
+    ({ choice, finding }) => choice === undefined && finding.severity === "error" && finding.dispute.resolutions.length > 0,
+  );
+  if (open.length === 0) return undefined;
+  const names = new Set(open.map(({ finding }) => formatShortFieldPath(finding.path)));
+  return { outcome: "fails", text: `The apply will fail until you choose for ${formatList([...names])}` };
 }
 
 export interface LineRemovalInFile extends LineRemoval, FileEdits {}
@@ -35,7 +135,7 @@ export interface LineRemovalInFile extends LineRemoval, FileEdits {}
 /** Plans the deletion of lines in each file that sets fields of the scope's objects. */
 export function listLineRemovals(
   { context, file: appliedFile, build }: FixScope,
-  options: UnitRemovalOptions,
+  options: LineRemovalOptions,
 ): readonly LineRemovalInFile[] {
   const listSources = ({ rendering: { files, objects } }: UnitBuild): readonly OpenFile[] =>
     [...files].flatMap(([path, text]) =>
@@ -52,10 +152,10 @@ export function listLineRemovals(
 export async function removeFields(
   { context }: FixScope,
   lineRemovals: readonly LineRemovalInFile[],
-  options: UnitRemovalOptions,
+  options: LineRemovalOptions,
 ): Promise<UnitRemoval> {
   const { isExportedLiveObject, fields, problems, pending } = mergeLineRemovals(lineRemovals);
   const lineEdits = lineRemovals.map(({ path, uri, text, edits }) => ({ path, uri, text, edits }));
   const { rowsById, files } = await leavePendingFields(context, options.skipsRendering ? [] : pending, lineEdits, options);
-  return { isExportedLiveObject, problems, fields: fields.map((row) => rowsById.get(row.id) ?? row), resolutions: [], files };
+  return { isExportedLiveObject, problems, fields: fields.map((row) => rowsById.get(row.id) ?? row), disputes: [], files };
 }

@@ -8,28 +8,27 @@ import type { Finding, FindingVerdict } from "../../../../shared/ownership/findi
 import { findConflict, predict } from "../../../../shared/ownership/predict.ts";
 import type { Snapshot } from "../../../../shared/ownership/snapshot.ts";
 import { formatObjectKey, formatShortFieldPath } from "../../../../shared/ownership/words.ts";
-import type { VerdictAfterEdits } from "../../../../shared/protocol/fixes.ts";
-import { checkSnapshot, deletionLosesData, isLiveObjectEffect, simulateCommand } from "../../../checks/rules/public.ts";
+import type { VerdictAfterEdits } from "../../../../shared/protocol/review.ts";
+import { type OptionText, withApplyOptions, withCommands } from "../../../checks/resolutions/public.ts";
+import { checkSnapshot, deletionLosesData } from "../../../checks/rules/public.ts";
 import { listObjects } from "../../analysis/fileObjects.ts";
 import { summarizeOutcome } from "../../analysis/objectOutcome.ts";
 import { createSingleFileUnit } from "../../builds/fileUnits.ts";
 import type { LocatedObject } from "../../openFiles/openFile.ts";
-import { assemblePlan, getPlanFileName, type PlanContext, type PlanFragment } from "../../plan/fragment.ts";
-import { planUnitRendering } from "../../plan/planBuild.ts";
+import { assemblePlan, getPlanFileName, type PlanFragment } from "../../plan/fragment.ts";
 import { planDeletions } from "../../plan/planDeletions.ts";
-import { planFile } from "../../plan/planFile.ts";
 import { runUnit } from "../../plan/runUnit.ts";
 import { isUnitFailure } from "../../plan/summary.ts";
 import { toPlan } from "../../plan/toPlan.ts";
 import type { ObjectOutcome, Plan, PlannedObject } from "../../types/plan.ts";
-import type { UnitRemoval } from "../../types/unowned.ts";
-import type { QueryContext } from "../context.ts";
+import type { ObjectEffects } from "../../types/resolutions.ts";
 import type { FixScope } from "../leaveFields.ts";
 import { placeAndDecide } from "../placeAndDecide.ts";
-import { findSourceFile } from "../sourceFiles.ts";
+import { createScopePlanContext, planScope } from "../resolutions/scopePlan.ts";
+import type { Steps } from "../resolutions/trial.ts";
 import { listEditedTexts, renderScope, simulateEditedFile } from "./editedTexts.ts";
 import { fetchPendingLiveObjects } from "./liveReads.ts";
-import { describeApplyNow, describeObstacles, describePlan, type Obstacles } from "./verdictText.ts";
+import { composeSubject, describeObstacles, describePlan, type Obstacles } from "./verdictText.ts";
 
 const noObstacles: Obstacles = { conflicts: [], failures: [], losses: [], doubts: [] };
 const failureVerdicts: readonly FindingVerdict[] = ["fails", "failsEvenForced"];
@@ -44,23 +43,29 @@ interface SimulatedApply {
 
 type SnapshotFinder = (object: LocatedObject) => Snapshot | undefined;
 
-/** The scope's file is the one that is applied. */
-export async function judgeApply(scope: FixScope, removal: UnitRemoval): Promise<Pick<UnitRemoval, "verdict" | "verdictNow">> {
+/** The scope's file is the one that is applied. `options` word those of the steps, and `effects` are what their trial has found. */
+export async function judgeApply(
+  scope: FixScope,
+  steps: Steps,
+  options: readonly OptionText[],
+  effects: readonly ObjectEffects[] = [],
+): Promise<VerdictAfterEdits> {
   const { context, file, build } = scope;
-  const apply = `the apply${build === undefined ? "" : ` of ${build.name}`}`;
-  const subject = `${removal.files.length === 0 ? "Without an edit" : "After these edits"}, ${apply}`;
+  const subject = composeSubject(steps, build?.name);
   // The edits add and remove no object, so the unit deletes the same ones before and after them.
   const texts = build?.rendering.files ?? new Map([[getPlanFileName(file), file.text]]);
-  const deletions = planDeletions(createPlanContext(context), file, texts, outline);
-  const planNow = decidePlan(scope, [planObjects(scope), deletions]);
-  const lostObjects = listLostObjects(scope);
-  const after = await simulateAfterEdits(scope, removal, deletions);
-  const verdict: VerdictAfterEdits =
-    after === undefined
-      ? { outcome: "notChecked", text: `${subject} is not fully checked: the edited files could not be rendered` }
-      : (describeObstacles(subject, { ...after.obstacles, losses: [...lostObjects, ...after.obstacles.losses] }, removal) ??
-        describePlan(subject, after.plan));
-  return { verdict, ...(removal.files.length > 0 && { verdictNow: describeApplyNow(apply, planNow) }) };
+  const deletions = planDeletions(createScopePlanContext(context), file, texts, outline);
+  const after = await simulateAfterEdits(scope, steps, deletions);
+  if (after === undefined)
+    return { outcome: "notChecked", text: `${subject} is not fully checked: the edited files could not be rendered` };
+  const losses = [...listLostObjects(scope), ...after.obstacles.losses, ...listDestructiveEffects(effects)];
+  return describeObstacles(subject, { ...after.obstacles, losses }) ?? describePlan(subject, after.plan, options);
+}
+
+function listDestructiveEffects(effects: readonly ObjectEffects[]): readonly string[] {
+  return effects.flatMap(({ object, consequences }) =>
+    consequences.filter(({ isDestructive }) => isDestructive).map(({ text }) => `it ${text} (${formatObjectKey(object)})`),
+  );
 }
 
 /** Also a renamed object counts, although the plan reports its loss at its successor. */
@@ -71,29 +76,21 @@ function listLostObjects({ context, file }: FixScope): readonly string[] {
 }
 
 /** Undefined if the edited files cannot be rendered. */
-async function simulateAfterEdits(scope: FixScope, removal: UnitRemoval, deletions: PlanFragment): Promise<SimulatedApply | undefined> {
+async function simulateAfterEdits(scope: FixScope, steps: Steps, deletions: PlanFragment): Promise<SimulatedApply | undefined> {
   const { context, file, build } = scope;
-  const [texts, path] = [listEditedTexts(removal.files), getPlanFileName(file)];
-  if (texts.size === 0) return simulateApply(scope, removal, deletions, context.analysis.getSnapshot);
+  const texts = listEditedTexts(steps.files);
+  const path = getPlanFileName(file);
+  if (texts.size === 0) return simulateApply(scope, steps, deletions, context.analysis.getSnapshot);
   if (build === undefined && texts.size === 1 && texts.has(path)) {
     const findEdited = simulateEditedFile(context.analysis, file, texts.get(path) ?? "");
-    return simulateApply(scope, removal, deletions, (object) => findEdited(object)?.snapshot);
+    return simulateApply(scope, steps, deletions, (object) => findEdited(object)?.snapshot);
   }
   const edited = await renderScope(scope, texts);
   if (edited === undefined || edited.rendering.refusal !== undefined) return undefined;
   return context.builds.withTemporaryBuild(edited, undefined, async (editedBuild) => {
     await fetchPendingLiveObjects(context, editedBuild.file);
-    return simulateApply({ context, file: editedBuild.file, build: editedBuild }, removal, deletions, context.analysis.getSnapshot);
+    return simulateApply({ context, file: editedBuild.file, build: editedBuild }, steps, deletions, context.analysis.getSnapshot);
   });
-}
-
-function createPlanContext(context: QueryContext): PlanContext {
-  const { analysis, sources } = context;
-  return { analysis, sources, fileAt: (path, text) => findSourceFile(context, path, text), fixesAt: () => [], getDryRun: () => undefined };
-}
-
-function planObjects({ context, file, build }: FixScope): PlanFragment {
-  return build ? planUnitRendering(createPlanContext(context), build, outline) : planFile(createPlanContext(context), file, outline);
 }
 
 function decidePlan({ context, file, build }: FixScope, fragments: readonly PlanFragment[]): Plan {
@@ -102,7 +99,7 @@ function decidePlan({ context, file, build }: FixScope, fragments: readonly Plan
   return toPlan(runUnit(placeAndDecide(context, plan, file, facts)));
 }
 
-function simulateApply(scope: FixScope, removal: UnitRemoval, deletions: PlanFragment, getEditedSnapshot: SnapshotFinder): SimulatedApply {
+function simulateApply(scope: FixScope, steps: Steps, deletions: PlanFragment, getEditedSnapshot: SnapshotFinder): SimulatedApply {
   const { file, context } = scope;
   const { analysis } = context;
   const outcomesByKey = new Map<PlannedObject["object"], ObjectOutcome>();
@@ -115,12 +112,13 @@ function simulateApply(scope: FixScope, removal: UnitRemoval, deletions: PlanFra
     }
     const editedSnapshot = getEditedSnapshot(object);
     if (editedSnapshot === undefined) return { ...noObstacles, doubts: [`the edit of ${name} could not be simulated`] };
-    const snapshot = runCommands(editedSnapshot, name, removal);
+    const commanded = withCommands(editedSnapshot, steps.commands.get(object.summary.id) ?? []) ?? editedSnapshot;
+    const snapshot = withApplyOptions(commanded, steps.options);
     const outcome = summarizeOutcome(snapshot, true, true);
     outcomesByKey.set(object.summary.key, outcome);
     return findObstaclesOfObject(name, snapshot, outcome);
   });
-  const fragment = planObjects(scope);
+  const fragment = planScope(scope, outline);
   const objects = (fragment.objects ?? []).map((planned): PlannedObject => {
     const outcome = outcomesByKey.get(planned.object);
     return outcome === undefined ? planned : { ...outcome, object: planned.object, file: planned.file, range: planned.range, findings: [] };
@@ -138,20 +136,12 @@ function simulateApply(scope: FixScope, removal: UnitRemoval, deletions: PlanFra
   return { plan, obstacles };
 }
 
-/** Simulates the commands that the user is told to run before the next apply. */
-function runCommands(snapshot: Snapshot, objectName: string, { fields }: UnitRemoval): Snapshot {
-  return fields.reduce((before, { state, object, command }) => {
-    if (state !== "ticked" || object !== objectName || command === undefined || !isLiveObjectEffect(command.effect)) return before;
-    return simulateCommand(before, command.effect) ?? before;
-  }, snapshot);
-}
-
 function findObstaclesOfObject(object: string, snapshot: Snapshot, { action, notChecked, caveats = [] }: ObjectOutcome): Obstacles {
   const { failures, losses, doubts } = readFindings(object, snapshot);
   const conflicts = action === "fail" ? predict(snapshot).conflicts : [];
   const isUnexplained = action === "fail" && conflicts.length + failures.length === 0;
   return {
-    conflicts: conflicts.map(({ path }) => ({ object, name: formatShortFieldPath(path) })),
+    conflicts: conflicts.map(({ path }) => formatShortFieldPath(path)),
     failures: isUnexplained ? [`${object} is refused`] : failures,
     losses,
     doubts: [...[notChecked ?? [], caveats].flat().map(({ reason }) => `${object}: ${reason}`), ...doubts],

@@ -1,41 +1,43 @@
-/** Words what an apply does before and after a removal. `subject` starts the sentence, as in "After these edits, the apply of prod". */
+/** Words what an apply does after the steps of a review. `subject` starts the sentence, as in "After these edits, the apply of prod". */
 import { formatCount, formatList, formatObjectKey } from "../../../../shared/ownership/words.ts";
-import type { VerdictAfterEdits } from "../../../../shared/protocol/fixes.ts";
+import type { VerdictAfterEdits } from "../../../../shared/protocol/review.ts";
+import type { OptionText } from "../../../checks/resolutions/public.ts";
 import { isUnitFailure, listReasonsNotChecked, listSkippedInputs, summarize } from "../../plan/summary.ts";
 import { describeSummary, describeUnexpectedVerdict } from "../../plan/verdicts.ts";
 import type { Plan } from "../../types/plan.ts";
-import type { UnitRemoval } from "../../types/unowned.ts";
+import { describeOptionStep } from "../resolutions/resolutionText.ts";
+import type { Steps } from "../resolutions/trial.ts";
 
 /** What stands between a unit and an apply that works. */
 export interface Obstacles {
   /** The fields that still conflict. */
-  readonly conflicts: readonly { readonly object: string; readonly name: string }[];
+  readonly conflicts: readonly string[];
   /** The other entries are phrased to end a sentence. */
   readonly failures: readonly string[];
   readonly losses: readonly string[];
   readonly doubts: readonly string[];
 }
 
+export function composeSubject({ files, commands }: Steps, unitName: string | undefined): string {
+  const apply = `apply${unitName === undefined ? "" : ` of ${unitName}`}`;
+  if ([...commands.values()].flat().length > 0) return `After these steps, the ${apply}`;
+  return files.length > 0 ? `After these edits, the ${apply}` : `The ${apply}`;
+}
+
 /** Undefined if there is no obstacle. */
-export function describeObstacles(subject: string, obstacles: Obstacles, { resolutions }: UnitRemoval): VerdictAfterEdits | undefined {
+export function describeObstacles(subject: string, obstacles: Obstacles): VerdictAfterEdits | undefined {
   const { conflicts, failures, losses, doubts } = obstacles;
   if (failures.length > 0) return { outcome: "fails", text: `${subject} will still fail: ${failures[0]}` };
   if (conflicts.length > 0) {
-    const isMerged = (conflict: Obstacles["conflicts"][number]): boolean =>
-      resolutions.some(({ state, object, name }) => state === "ticked" && object === conflict.object && name === conflict.name);
-    const names = formatList([...new Set(conflicts.map(({ name }) => name))]);
-    const text =
-      conflicts.every(isMerged) && losses.length === 0
-        ? `${subject} must be forced once, because the merged ${names} differs from the live value`
-        : `${subject} will still fail with ${formatCount(conflicts.length, "conflict")}: ${names}`;
-    return { outcome: "fails", text };
+    const names = formatList([...new Set(conflicts)]);
+    return { outcome: "fails", text: `${subject} will still fail with ${formatCount(conflicts.length, "conflict")}: ${names}` };
   }
   if (losses.length > 0) return { outcome: "losesData", text: `${subject} may lose data: ${losses[0]}` };
   return doubts.length === 0 ? undefined : { outcome: "notChecked", text: `${subject} is not fully checked: ${doubts[0]}` };
 }
 
 /** The only source of "will succeed". */
-export function describePlan(subject: string, plan: Plan): VerdictAfterEdits {
+export function describePlan(subject: string, plan: Plan, options: readonly OptionText[]): VerdictAfterEdits {
   const summary = summarize([plan]);
   if (summary.outcome === "fail" || plan.decision?.verdict === "blocked") {
     const reason = plan.findings.find(isUnitFailure)?.detail ?? (describeUnexpectedVerdict([plan]) || describeSummary(summary));
@@ -46,15 +48,9 @@ export function describePlan(subject: string, plan: Plan): VerdictAfterEdits {
     return { outcome: "notChecked", text: `${subject} is not fully checked: ${reason}` };
   }
   const deletedNames = plan.objects.flatMap(({ action, object }) => (action === "delete" ? formatObjectKey(object) : []));
+  const condition = options.length === 0 ? "" : ` if you ${options.map(describeOptionStep).join(", and ")}`;
   return {
     outcome: "succeeds",
-    text: `${subject} will succeed${deletedNames.length === 0 ? "" : `, and delete ${formatList(deletedNames)}`}`,
+    text: `${subject} will succeed${condition}${deletedNames.length === 0 ? "" : `, and delete ${formatList(deletedNames)}`}`,
   };
-}
-
-export function describeApplyNow(apply: string, plan: Plan): string {
-  const summary = summarize([plan]);
-  if (summary.outcome !== "fail") return `Now: ${describeSummary(summary)}`;
-  const { conflicts } = summary.extent;
-  return `Now, ${apply} fails${conflicts === 0 ? "" : ` with ${formatCount(conflicts, "conflict")}`}`;
 }

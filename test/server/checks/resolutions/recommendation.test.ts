@@ -4,13 +4,13 @@ import { describe, expect, test } from "vitest";
 import { parse } from "yaml";
 import { listSimulatedFixes } from "../../../../server/checks/fixes/fixes.ts";
 import { findDispute } from "../../../../server/checks/resolutions/dispute.ts";
-import { intents } from "../../../../server/checks/resolutions/model.ts";
 import { listProposals } from "../../../../server/checks/resolutions/proposals.ts";
 import { recommendIntent } from "../../../../server/checks/resolutions/recommendation.ts";
 import { checkSnapshot } from "../../../../server/checks/rules/check.ts";
 import { fieldPath } from "../../../../shared/fieldpath/pathElement.ts";
 import type { Value } from "../../../../shared/fieldpath/value.ts";
 import { fromPlainJson } from "../../../../shared/fieldpath/value.ts";
+import { intents } from "../../../../shared/intents.ts";
 import type { CommitHistory } from "../../../../shared/ownership/history/model.ts";
 import { readFixture } from "../../../support/fixture.ts";
 

@@ -5,6 +5,7 @@ import { TextDocument } from "vscode-languageserver-textdocument";
 import type { Planner } from "../../../../server/commit/planner/planSelection.ts";
 import { confirmInnerOverlays } from "../../../../server/commit/selection/confirmInnerOverlays.ts";
 import type { ClientAbilities } from "../../../../server/editor/lsp/abilities.ts";
+import { createContestedFields } from "../../../../server/editor/lsp/contestedFields.ts";
 import { createEditorResultPublisher } from "../../../../server/editor/lsp/display.ts";
 import type { Session } from "../../../../server/editor/session/model.ts";
 import { createKustomizationUnit } from "../../../../server/repository/catalog/units.ts";
@@ -16,7 +17,8 @@ test("the editor gets a diagnostic, a status and a lens that say so", async () =
   const connection = { sendDiagnostics, sendNotification, console: { error } } as unknown as Connection;
   const documents = new Map([["a.yaml", TextDocument.create("a.yaml", "yaml", 1, "")]]);
   const session = { getDiagnostics: crash, getStatus: crash, getLenses: crash } as unknown as Session;
-  const publisher = createEditorResultPublisher(connection, { pullsDiagnostics: false } as ClientAbilities, documents);
+  const fields = createContestedFields({ enqueue: vi.fn(), getVersion: vi.fn(), onChange: vi.fn() });
+  const publisher = createEditorResultPublisher(connection, { pullsDiagnostics: false } as ClientAbilities, documents, fields);
   await publisher.show(session, "a.yaml");
   const message = expect.stringContaining("Not checked: an unexpected error occurred (RangeError)");
   expect(sendDiagnostics.mock.calls).toMatchObject([[{ diagnostics: [{ message }] }]]);

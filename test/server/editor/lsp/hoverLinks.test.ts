@@ -14,6 +14,7 @@ afterEach(async () => {
   for (const close of toClose.splice(0).reverse()) await close();
 });
 
+const mistyped = manifest.replace("replicas: 3", 'minReadySeconds: "12"');
 const replicas = { line: 6, character: 3 };
 
 async function start(options: WireOptions) {
@@ -43,16 +44,17 @@ function linksOf(line: string | undefined) {
   );
 }
 
-test("the VS Code client gets command links, and a fix link applies its edit", async () => {
+test("the VS Code client gets command links, and a fix link applies its edit unless it is outdated", async () => {
   const { editor, uri, lastLine } = await start({ connected: [] });
+  await editor.change(uri, mistyped);
+  await editor.until(
+    () => editor.diagnostics(uri),
+    (found) => found.some(({ code }) => code === "wrong-type"),
+  );
   const links = linksOf(await lastLine());
-  expect(links.map(({ command }) => command)).toEqual([
-    "fieldOwnership.applyFix",
-    "fieldOwnership.applyFix",
-    "fieldOwnership.openLiveObject",
-  ]);
+  expect(links.map(({ command }) => command)).toEqual(["fieldOwnership.applyFix", "fieldOwnership.openLiveObject"]);
   const [drop] = await editor.fixes(uri, { start: replicas, end: replicas }, await editor.diagnostics(uri));
-  expect(links[0]?.argument).toEqual({ uri, position: { line: 6, character: 2 }, title: drop?.title });
+  expect(links[0]?.argument).toEqual({ uri, position: expect.objectContaining({ line: 6 }), title: drop?.title });
 
   const asked: ApplyWorkspaceEditParams[] = [];
   editor.connection.onRequest(ApplyWorkspaceEditRequest.type, (params) => {
@@ -61,29 +63,22 @@ test("the VS Code client gets command links, and a fix link applies its edit", a
   });
   const params: ApplyFixParams = links[0]?.argument;
   expect(await editor.connection.sendRequest(applyFixRequest, params)).toBeNull();
-  const range = { start: { line: 6, character: 0 }, end: { line: 7, character: 0 } };
-  expect(asked).toEqual([
-    { label: drop?.title, edit: { documentChanges: [{ textDocument: { uri, version: 1 }, edits: [{ range, newText: "" }] }] } },
-  ]);
-});
+  expect(asked.map(({ edit }) => editor.edited(uri, { title: "", edit }))).toEqual([mistyped.replace('"12"', "12")]);
 
-test("an outdated fix link is rejected with a reason", async () => {
-  const { editor, uri, lastLine } = await start({ connected: [] });
-  const [first] = linksOf(await lastLine());
-  await editor.change(uri, manifest.replace("replicas: 3", "replicas: 5"));
-  expect(await editor.connection.sendRequest(applyFixRequest, first?.argument)).toMatch(/no longer offered/);
+  await editor.change(uri, manifest);
+  expect(await editor.connection.sendRequest(applyFixRequest, params)).toMatch(/no longer offered/);
 });
 
 test("other editors get the fix names as plain text", async () => {
   const { lastLine } = await start({});
-  expect(await lastLine()).toBe("Remove from file · Use the live value 5 \\(pins a moving value\\)");
+  expect(await lastLine()).toBe("Leave it to them \\(recommended\\) · Take theirs · Keep mine…");
 });
 
 test("an untrusted workspace gets no links", async () => {
   const { editor, lastLine } = await start({ connected: [], trusted: false });
   expect(await lastLine()).not.toContain("command:");
   await editor.connection.sendNotification(workspaceTrustedNotification);
-  expect(linksOf(await lastLine())).toHaveLength(3);
+  expect(linksOf(await lastLine())).toHaveLength(5);
 });
 
 test("untrusted text cannot break out of a link", () => {

@@ -6,11 +6,11 @@ import { afterEach, expect, onTestFinished, test, vi } from "vitest";
 import { type CodeAction, TextDocumentEdit, TextEdit } from "vscode-languageserver";
 import { TextDocument } from "vscode-languageserver-textdocument";
 import { parse } from "yaml";
-import { copyToClipboardCommand, explainRefusalCommand } from "../../../../shared/messages.ts";
-import { type UnownedFieldsPreview, unownedFieldsRequest } from "../../../../shared/protocol/fixes.ts";
+import { acceptReviewRequest, type Review } from "../../../../shared/protocol/review.ts";
 import { cli } from "../../../support/cli.ts";
 import { folderWith } from "../../../support/folder.ts";
 import { pathWithHelm } from "../../../support/helm.ts";
+import { clickResolution, listRows, readEditedFiles, requestReview } from "../../../support/review.ts";
 import { startWire } from "../../../support/wire.ts";
 
 // Other test files run in the same process.
@@ -57,7 +57,11 @@ async function open(files: Readonly<Record<string, string>>, name: string, isOwn
     root,
     fixes: await editor.fixes(uri, range, diagnostics),
     hover: async () => JSON.stringify(await editor.hover(uri, range.start)),
-    listUnowned: (): Promise<UnownedFieldsPreview> => editor.connection.sendRequest(unownedFieldsRequest, { uri }),
+    editor,
+    uri,
+    /** The new text of each file that a click on a quick fix edits at once. */
+    click: async (action: CodeAction | undefined) => readEditedFiles(root, await clickResolution(editor, action)),
+    review: (choices = {}) => requestReview(editor, { uri, choices }),
   };
 }
 
@@ -76,14 +80,16 @@ const withoutReplicas = manifest.replace("  replicas: 2\n", "");
 const plainFiles = { "web.yaml": manifest, "live/web.yaml": printLive("kubectl-client-side-apply", "Update") };
 
 test("plain kubectl apply: the line is removed together with the command that prevents the reset", async () => {
-  const { root, fixes, listUnowned } = await open(plainFiles, "web.yaml");
-  expect(readEditedTexts(root, fixes[0])).toEqual({ "web.yaml": withoutReplicas });
-  const text = expect.stringMatching(/^kubectl apply view-last-applied .*set-last-applied -f- --namespace=shop$/);
-  expect(fixes[0]).toMatchObject({
-    isPreferred: false,
-    command: { command: copyToClipboardCommand, arguments: [{ text, runsBeforeApply: true }] },
-  });
-  expect(await listUnowned()).toMatchObject({ copies: text, fields: [{ name: "replicas", state: "ticked" }] });
+  const { root, editor, uri, fixes, click, review } = await open(plainFiles, "web.yaml");
+  expect(fixes[0]).toMatchObject({ title: "Leave it to them: remove replicas from the file… (recommended)", isPreferred: false });
+  expect(await click(fixes[0])).toEqual({});
+  const { fingerprint } = await review();
+  const accepted: Review = await editor.connection.sendRequest(acceptReviewRequest, { uri, fingerprint });
+  expect(readEditedFiles(root, accepted.files)).toEqual({ "web.yaml": withoutReplicas });
+  expect(accepted.steps).toMatchObject([
+    { kind: "command", line: expect.stringMatching(/^kubectl apply view-last-applied .*set-last-applied -f- --namespace=shop$/) },
+    { text: "Apply as usual" },
+  ]);
   expect((await cli("fix -f web.yaml --live live/web.yaml", { cwd: root })).stdout).toBe("");
   expect((await cli("fix --unowned -f web.yaml --live live/web.yaml", { cwd: root })).stderr).toMatch(
     /unless you first run this.*set-last-applied.*\n$/,
@@ -102,13 +108,13 @@ test("an overlay's entry and the line of its own base are removed in one edit", 
     "prod/kustomization.yaml": "resources: [../base]\nreplicas:\n  - name: web\n    count: 3\n",
     "live/web.yaml": printLive("kubectl", "Apply"),
   };
-  const { root, fixes, hover, listUnowned } = await open(files, "prod/kustomization.yaml");
-  expect(readEditedTexts(root, fixes[0])).toEqual({
-    "prod/kustomization.yaml": "resources: [../base]\n",
-    "base/web.yaml": withoutReplicas,
-  });
-  expect(await hover()).toContain("[Remove the field](command:");
-  expect(await listUnowned()).toMatchObject({ fields: [{ state: "ticked" }], furtherFiles: [{ text: manifest }] });
+  const { root, fixes, hover, click, review } = await open(files, "prod/kustomization.yaml");
+  const editedTexts = { "prod/kustomization.yaml": "resources: [../base]\n", "base/web.yaml": withoutReplicas };
+  expect(await click(fixes[0])).toEqual(editedTexts);
+  expect(await hover()).toContain("[Leave it to them");
+  expect(readEditedFiles(root, (await review()).files)).toEqual(editedTexts);
+  const otherEditor = await open(files, "prod/kustomization.yaml", false);
+  expect(readEditedTexts(otherEditor.root, otherEditor.fixes[0])).toEqual(editedTexts);
 });
 
 const application = `apiVersion: argoproj.io/v1alpha1
@@ -126,8 +132,8 @@ test("a client-side sync would reset a removed field, so the Application ignores
     "shop/web.yaml": manifest,
     "live/web.yaml": printLive("argocd-controller", "Update", { annotations }),
   };
-  const { root, fixes } = await open(files, "shop/web.yaml");
-  const editedTexts = readEditedTexts(root, fixes[0]);
+  const { root, fixes, click } = await open(files, "shop/web.yaml");
+  const editedTexts = await click(fixes[0]);
   expect(Object.keys(editedTexts)).toEqual(["app.yaml"]);
   expect(parse(editedTexts["app.yaml"] ?? "").spec).toMatchObject({
     ignoreDifferences: [{ group: "apps", kind: "Deployment", name: "web", jsonPointers: ["/spec/replicas"] }],
@@ -151,25 +157,29 @@ const chartFiles = (template: string, applyWith: string) => ({
 });
 const template = manifest.replace("replicas: 2", "replicas: {{ .Values.count }}");
 
-test("Helm 3 resets the count once, so its fix says so and is not ticked", async () => {
+test("Helm 3 resets the count once, so leaving it goes through the review, which says so", async () => {
   vi.stubEnv("PATH", pathWithHelm());
-  const { root, fixes, listUnowned } = await open(chartFiles(template, "helm3"), "shop/templates/web.yaml");
-  expect(fixes[0]).toMatchObject({ title: expect.stringContaining("(1 at first)"), isPreferred: false });
-  expect(readEditedTexts(root, fixes[0])).toEqual({ "shop/templates/web.yaml": withoutReplicas, "shop/values.yaml": '{"dns": "None"}\n' });
-  expect(await listUnowned()).toMatchObject({
-    edits: [],
-    fields: [{ state: "unticked", reason: expect.stringContaining("resets it to 1 once") }],
+  const { root, fixes, click, review } = await open(chartFiles(template, "helm3"), "shop/templates/web.yaml");
+  expect(fixes[0]).toMatchObject({ title: expect.stringMatching(/^Leave it to them.*…/), isPreferred: false });
+  expect(await click(fixes[0])).toEqual({});
+  const shown = await review({ [fixes[0]?.command?.arguments?.[0].field]: "leave" });
+  expect(readEditedFiles(root, shown.files)).toEqual({
+    "shop/templates/web.yaml": withoutReplicas,
+    "shop/values.yaml": '{"dns": "None"}\n',
   });
+  expect(shown.rows[0]?.remarks.join()).toContain("resets it to 1 once");
+  expect((await cli("fix --unowned --helm shop --live live/web.yaml", { cwd: root })).stdout).toBe("");
 });
 
-test("if removing the line would take another field with it, nothing is edited and the menu says why", async () => {
+test("if removing the line would take another field with it, that is not offered, and the review says why and ends in force", async () => {
   vi.stubEnv("PATH", pathWithHelm());
   const oneLine = template.replace(/spec:.*/s, "spec: {replicas: {{ .Values.count }}, paused: true}\n");
-  const { fixes, listUnowned } = await open(chartFiles(oneLine, "server-side"), "shop/values.yaml");
-  const reason = "no value of the chart is known to remove it";
-  expect(fixes.find(({ command }) => command?.command === explainRefusalCommand)?.command?.arguments).toEqual([
-    expect.stringContaining(reason),
-  ]);
-  expect(fixes.map(({ title }) => title)).toContain("Copy Helm's force flags (resets replicas to 2)");
-  expect(await listUnowned()).toEqual({ problem: expect.stringContaining(reason) });
+  const { fixes, review } = await open(chartFiles(oneLine, "server-side"), "shop/values.yaml");
+  expect(fixes.map(({ title }) => title).join()).not.toContain("Leave it to them");
+  const shown = await review();
+  expect(listRows(shown)).toEqual(["replicas: take-theirs keep-mine"]);
+  expect(shown.rows[0]?.remarks.join()).toContain("no value of the chart is known to remove it");
+  const forced = await review({ [shown.rows[0]?.id ?? ""]: "keep-mine" });
+  expect(forced.steps).toMatchObject([{ kind: "option", line: expect.stringContaining("--force-conflicts") }]);
+  expect(forced.consequences).toContainEqual(expect.stringContaining("replicas from 5 to 2"));
 });

@@ -145,12 +145,12 @@ test("an edit that was discarded on disk does not change the advice", async () =
   await type("web.yaml", "value: post", "value: shop");
   await editor.until(
     () => getSquiggles("web.yaml"),
-    (squiggles) => squiggles.join().includes("To keep the live value, copy it into the file. To overwrite it"),
+    (squiggles) => squiggles.join().includes("Choose: take theirs or keep mine"),
   );
   const range = { start: { line: 16, character: 8 }, end: { line: 16, character: 8 } };
   const titles = (await editor.fixes(uriOf("web.yaml"), range, await editor.diagnostics(uriOf("web.yaml")))).map(({ title }) => title);
-  expect(titles).toContainEqual(expect.stringContaining("live value"));
-  expect(titles.join()).not.toContain("undoes your edit");
+  expect(titles).toContainEqual(expect.stringContaining("copy the live"));
+  expect(titles.join()).not.toContain("your edit");
 });
 
 interface FileModel {
@@ -201,7 +201,7 @@ async function expectAgreement(workspace: EditedRepository, models: readonly Fil
     expect((await getLenses(file)).join().includes("Fix: ")).toBe(fails(model));
     const replicas = { start: { line: 6, character: 4 }, end: { line: 6, character: 4 } };
     const titles = (await editor.fixes(uri, replicas, await editor.diagnostics(uri))).map(({ title }) => title);
-    expect(titles.some((title) => title.startsWith(`Use the live value ${liveReplicas}`))).toBe(fails(model));
+    expect(titles.some((title) => title.startsWith("Take theirs: "))).toBe(fails(model));
     const rows = units.flatMap(({ children = [] }) => children).filter(({ label }) => label === `Deployment ${name}`);
     expect(rows.map(({ outcome }) => outcome)).toEqual([action]);
     const icon = editor.statuses.get(uri)?.icon;

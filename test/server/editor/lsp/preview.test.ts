@@ -1,12 +1,13 @@
 import { expect, test } from "vitest";
-import { ApplyWorkspaceEditRequest, CodeLensRequest, type WorkspaceEdit } from "vscode-languageserver";
+import { CodeLensRequest } from "vscode-languageserver";
 import {
   type ApplyPreview,
-  chooseResolutionRequest,
   type PreviewApplyParams,
   previewApplyCommand,
   previewApplyRequest,
 } from "../../../../shared/protocol/preview.ts";
+import { type Review, reviewRequest } from "../../../../shared/protocol/review.ts";
+import { applyFileEdits } from "../../../support/review.ts";
 import { liveObject, manifest } from "../../../support/shop.ts";
 import { overlayFiles, plainFiles, startWorkspace, type TestWorkspace } from "../../../support/workspace.ts";
 
@@ -31,13 +32,11 @@ function changedLines({ diffs }: ApplyPreview): readonly string[] {
   });
 }
 
-async function choose({ editor, request }: TestWorkspace, { target, diffs: [diff] }: ApplyPreview, label: string) {
-  const edits: WorkspaceEdit[] = [];
-  editor.connection.onRequest(ApplyWorkspaceEditRequest.type, ({ edit }) => ({ applied: edits.push(edit) > 0 }));
-  const problem = diff?.problems?.[0];
-  const title = problem?.choices.find((choice) => (choice.label ?? choice.title).startsWith(label))?.title;
-  if (diff === undefined || problem === undefined || title === undefined) throw new Error(`no choice ${label}`);
-  return { result: await request(chooseResolutionRequest, { target, diff: diff.id, problem: problem.id, title }), edits };
+/** Opens the source of the preview's first conflict, and the review with this choice. */
+async function choose(workspace: TestWorkspace, { diffs: [diff] }: ApplyPreview, intent: string): Promise<Review> {
+  const { contested, source } = diff?.problems?.[0] ?? expect.unreachable();
+  const { unitName, field } = contested ?? expect.unreachable();
+  return (await workspace.request(reviewRequest, { uri: source.uri, focus: { unitName, field }, choices: { [field]: intent } })) as Review;
 }
 
 test("the verdict lens opens a diff of only what the apply changes, and the diff follows typing", async () => {
@@ -56,50 +55,22 @@ test("the verdict lens opens a diff of only what the apply changes, and the diff
     "+# ✖ Conflict with the autoscaler",
     "+  replicas: 3",
   ]);
-  const pin = shown.diffs[0]?.problems?.[0]?.choices.find(({ title }) => title.startsWith("Use the live value"));
-  expect(pin).toEqual({ title: expect.stringContaining("(pins a moving value)") });
+  expect(shown.diffs[0]?.problems?.[0]?.contested?.offers.map(({ intent }) => intent)).toEqual(["leave", "take-theirs", "keep-mine"]);
   expect(shown.diffs[0]?.after.split("\n")[(shown.diffs[0]?.problems?.[0]?.line ?? 0) + 1]).toBe("  replicas: 3");
 
   await editor.change(uri, manifest.replace("replicas: 3", "minReadySeconds: 7"));
   const typed = await preview(workspace, shown.target);
   expect(typed.diffs[0]?.after).toMatch(/^# Apply would change 1 field\n# After the apply\n/);
   expect(changedLines(typed).filter((line) => !line.includes("#"))).toEqual(["+  minReadySeconds: 7"]);
-  expect(await choose(workspace, shown, "Use the live value")).toEqual({
-    result: { problem: expect.stringContaining("no longer") },
-    edits: [],
-  });
+  expect(await choose(workspace, shown, "take-theirs")).toEqual({ problem: "This field is no longer contested" });
 });
 
-test("a choice is one edit of the source, also of a file that is closed", async () => {
+test("a choice opens the review of the source, which may be another file than the previewed one", async () => {
   const workspace = await startWorkspace(overlayFiles);
   const shown = await preview(workspace, { uri: await workspace.open("prod/kustomization.yaml") });
-  const { result, edits } = await choose(workspace, shown, "Use the live value");
-  expect(result).toEqual({ edited: [workspace.uriOf("base/web.yaml")] });
-  expect(edits.map((edit) => edit.documentChanges?.length)).toEqual([1]);
-  const base = await workspace.open("base/web.yaml");
-  expect(workspace.editor.edited(base, { title: "", edit: edits[0] ?? {} })).toBe(manifest.replace("replicas: 3", "replicas: 5"));
-});
-
-test("force copies a command and edits nothing", async () => {
-  const live = JSON.stringify(liveObject()).replace("kube-controller-manager", "kubectl-edit").replace('"subresource":"scale",', "");
-  const workspace = await startWorkspace({ ...plainFiles, "live/web.json": live });
-  const shown = await preview(workspace, { uri: await workspace.open("web.yaml") });
-  expect(await choose(workspace, shown, "Force (copy command)")).toEqual({
-    result: { copies: expect.stringContaining("--force-conflicts") },
-    edits: [],
-  });
-});
-
-test("the command that takes over from a former deployer comes with its preview", async () => {
-  const live = JSON.stringify(liveObject()).replace("kube-controller-manager", "Terraform").replace('"subresource":"scale",', "");
-  const config = "paths:\n- {path: web.yaml, manager: team-cd}\n";
-  const workspace = await startWorkspace({ ...plainFiles, "live/web.json": live, ".field-ownership.yaml": config });
-  const shown = await preview(workspace, { uri: await workspace.open("web.yaml") });
-  const { result } = await choose(workspace, shown, "Copy command to take over");
-  expect(result).toMatchObject({
-    copies: expect.stringMatching(/^kubectl patch /),
-    preview: { title: "Copy the command to take over from Terraform?", sentences: expect.arrayContaining([expect.any(String)]) },
-  });
+  expect(shown.diffs[0]?.problems?.[0]?.source.uri).toBe(await workspace.open("base/web.yaml"));
+  const { files } = await choose(workspace, shown, "take-theirs");
+  expect(files.map(applyFileEdits)).toEqual([manifest.replace("replicas: 3", "replicas: 5")]);
 });
 
 test("a unit shows the objects that change, failures first, and counts the others", async () => {
@@ -129,7 +100,5 @@ test("the first choice for one overlay's conflict edits that overlay, not the sh
     "live/dev.json": JSON.stringify(liveObject("web", 3)).replace('"shop"', '"dev"'),
   });
   const shown = await preview(workspace, { uri: await workspace.open("base/web.yaml") });
-  const label = shown.diffs[0]?.problems?.[0]?.choices[0]?.label ?? "";
-  expect(label).toContain("prod");
-  expect((await choose(workspace, shown, label)).result).toMatchObject({ edited: [workspace.uriOf("prod/kustomization.yaml")] });
+  expect((await choose(workspace, shown, "leave")).files.map(({ uri }) => uri)).toEqual([workspace.uriOf("prod/kustomization.yaml")]);
 });

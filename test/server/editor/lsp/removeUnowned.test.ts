@@ -5,14 +5,10 @@ import { expect, onTestFinished, test } from "vitest";
 import { ApplyWorkspaceEditRequest, type CodeAction, CodeActionRequest, CodeActionTriggerKind } from "vscode-languageserver";
 import { parse } from "yaml";
 import { applyFixRequest } from "../../../../shared/messages.ts";
-import {
-  removeUnownedFieldsCommand,
-  type UnownedFieldsParams,
-  type UnownedFieldsPreview,
-  unownedFieldsRequest,
-} from "../../../../shared/protocol/fixes.ts";
+import { type Review, type ReviewScope, reviewCommand } from "../../../../shared/protocol/review.ts";
 import { startApiServer } from "../../../support/apiServer.ts";
 import type { LspClient } from "../../../support/lspClient.ts";
+import { applyFileEdits, chooseInReview, listRows, requestReview } from "../../../support/review.ts";
 import { objectPath, uri } from "../../../support/shop.ts";
 import { startWire, type WireOptions } from "../../../support/wire.ts";
 
@@ -23,7 +19,7 @@ const exported = read("changedFiles/export/manifest.yaml");
 const withoutReplicas = manifest.replace("  replicas: 2 # baseline\n", "");
 const withSpotToleration = (text: string): string =>
   text.replace("      containers:", "        - key: spot\n          operator: Exists\n$&");
-/** What starts ticked: the autoscaler's field goes, and the operator's toleration comes. */
+/** What is done without a review: the autoscaler's field goes, and the operator's toleration comes. */
 const fixed = withSpotToleration(withoutReplicas);
 
 async function open(text: string, options: WireOptions = {}): Promise<LspClient> {
@@ -36,12 +32,12 @@ async function open(text: string, options: WireOptions = {}): Promise<LspClient>
   return editor;
 }
 
-function preview(editor: LspClient, params: Partial<UnownedFieldsParams> = {}): Promise<UnownedFieldsPreview> {
-  return editor.connection.sendRequest(unownedFieldsRequest, { uri, ...params });
+function preview(editor: LspClient, scope: Partial<ReviewScope> = {}): Promise<Review> {
+  return requestReview(editor, { uri, ...scope });
 }
 
-function textAfter(editor: LspClient, { edits }: UnownedFieldsPreview): string {
-  return editor.edited(uri, { title: "", edit: { changes: { [uri]: [...edits] } } });
+function textAfter({ files }: Review): string {
+  return files.map(applyFileEdits).join();
 }
 
 async function actionsAt(
@@ -59,28 +55,40 @@ async function actionsAt(
 test("the file's own args, toleration and memory limit are not removed", async () => {
   const editor = await open(manifest);
   const shown = await preview(editor);
-  expect(shown.fields.map(({ state, name }) => `${state} ${name}`)).toEqual([
-    "ticked replicas",
-    "unticked tolerations",
-    "unticked containers[app].args",
-    "unticked containers[app].resources.limits.memory",
-  ]);
-  expect(shown.summary).toBe("A new cluster would lack replicas (defaults to 1).");
-  expect(textAfter(editor, shown)).toBe(fixed);
-  // What a person changed in the cluster is offered, but not taken unasked.
-  expect(shown.resolutions.filter(({ state }) => state === "ticked").map(({ name }) => name)).toEqual(["tolerations"]);
-  expect(shown.verdict).toEqual({ outcome: "fails", text: expect.stringContaining("will still fail with 2 conflicts") });
+  expect(listRows(shown)).toMatchInlineSnapshot(`
+    [
+      "replicas: [leave] take-theirs keep-mine",
+      "tolerations: take-theirs keep-mine",
+      "containers[app].args: keep-mine take-theirs",
+      "containers[app].resources.limits.memory: keep-mine take-theirs leave",
+    ]
+  `);
+  expect(textAfter(shown)).toBe(withoutReplicas);
+  expect(shown.consequences).toContain("A new cluster would lack replicas (defaults to 1)");
+  expect(shown.verdict).toEqual({
+    outcome: "fails",
+    text: expect.stringMatching(/^The apply will fail until you choose for tolerations, /),
+  });
 
-  const chosen = await preview(editor, { ticked: shown.fields.slice(3).map(({ id }) => id) });
-  expect(chosen.summary).toBe("A new cluster would lack containers[app].resources.limits.memory.");
-  expect(textAfter(editor, chosen)).toBe(manifest.slice(0, manifest.indexOf("          resources:")));
+  const choices = {
+    tolerations: "take-theirs",
+    "containers[app].args": "keep-mine",
+    "containers[app].resources.limits.memory": "take-theirs",
+  };
+  const chosen = await chooseInReview(editor, { uri }, choices);
+  expect(textAfter(chosen)).toBe(fixed.replace("256Mi", "512Mi"));
+  expect(chosen.verdict).toEqual({
+    outcome: "succeeds",
+    text: "After these edits, the apply will succeed if you apply once with --force-conflicts",
+  });
 });
 
 test("an export becomes a manifest, and keeps its comments and what the user adds", async () => {
   const editor = await open(exported.replace("\nspec:\n", "\nspec:\n  # Wait for the cache.\n  minReadySeconds: 10\n"));
-  const shown = await preview(editor);
+  // The export is current and has other replicas, which therefore count as the user's edit.
+  const shown = await chooseInReview(editor, { uri }, { replicas: "leave" });
   expect(shown.title).toBe("Turn into a manifest");
-  await expect(textAfter(editor, shown)).toMatchFileSnapshot(path.join(data, "fixes/editedArgs/fromExport.yaml"));
+  await expect(textAfter(shown)).toMatchFileSnapshot(path.join(data, "fixes/editedArgs/fromExport.yaml"));
 });
 
 test("the first quick fix, the diff and the hover link of an export cover the whole file", async () => {
@@ -103,16 +111,16 @@ test("the first quick fix, the diff and the hover link of an export cover the wh
 test("a position limits it to one object", async () => {
   const other = "---\napiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: other\n";
   const editor = await open(`${manifest}${other}  uid: u1\n`);
-  expect(textAfter(editor, await preview(editor, { position: { line: 0, character: 0 } }))).toBe(`${fixed}${other}  uid: u1\n`);
-  expect(textAfter(editor, await preview(editor))).toBe(`${fixed}${other}`);
+  expect(textAfter(await preview(editor, { position: { line: 0, character: 0 } }))).toBe(`${withoutReplicas}${other}  uid: u1\n`);
+  expect(textAfter(await preview(editor))).toBe(`${withoutReplicas}${other}`);
 });
 
-test("our client gets a quick fix and a source action that open the diff", async () => {
+test("our client gets a quick fix and a source action that open the review", async () => {
   const editor = await open(manifest, { connected: [] });
   const action = (scope: object, kind: string) => ({
     title: "Remove fields I don't own…",
     kind,
-    command: expect.objectContaining({ command: removeUnownedFieldsCommand, arguments: [scope] }),
+    command: expect.objectContaining({ command: reviewCommand, arguments: [scope] }),
   });
   expect(await actionsAt(editor, 8, "quickfix")).toContainEqual(action({ uri, position: { line: 8, character: 3 } }, "quickfix"));
   expect(await actionsAt(editor, 0, "source")).toContainEqual(action({ uri }, "source.removeUnowned.fieldOwnership"));

@@ -1,13 +1,13 @@
 /** "Remove Fields I Don't Own" for whole overlays, with saved live objects. test/cluster/removeUnowned.test.ts applies the results. */
 import { execFileSync } from "node:child_process";
 import path from "node:path";
-import { fileURLToPath, pathToFileURL } from "node:url";
+import { pathToFileURL } from "node:url";
 import { expect, onTestFinished, test } from "vitest";
-import { TextDocument } from "vscode-languageserver-textdocument";
 import { parse } from "yaml";
-import { type UnownedFieldsParams, type UnownedFieldsPreview, unownedFieldsRequest } from "../../../../shared/protocol/fixes.ts";
+import type { Review, ReviewScope } from "../../../../shared/protocol/review.ts";
 import { cli } from "../../../support/cli.ts";
 import { folderWith } from "../../../support/folder.ts";
+import { chooseInReview, listRows, readEditedFiles, requestReview } from "../../../support/review.ts";
 import { sharedFieldFiles } from "../../../support/sharedFields.ts";
 import { startWire } from "../../../support/wire.ts";
 
@@ -46,52 +46,42 @@ async function open(moreFiles: Files, name: string) {
   const uri = pathToFileURL(path.join(root, name)).href;
   await editor.open(uri, files[name] ?? "");
   return {
-    preview: (params: Partial<UnownedFieldsParams> = {}): Promise<UnownedFieldsPreview> =>
-      editor.connection.sendRequest(unownedFieldsRequest, { uri, ...params }),
-    /** The new text of each edited file. */
-    readEdited(preview: UnownedFieldsPreview): Files {
-      const editedFiles = [preview, ...(preview.furtherFiles ?? [])].filter(({ edits }) => edits.length > 0);
-      return Object.fromEntries(
-        editedFiles.map((file) => {
-          const fileName = path.relative(root, fileURLToPath(file.uri)).replaceAll(path.sep, "/");
-          return [fileName, TextDocument.applyEdits(TextDocument.create(file.uri, "yaml", 0, files[fileName] ?? ""), [...file.edits])];
-        }),
-      );
-    },
+    preview: (scope: Partial<ReviewScope> = {}) => requestReview(editor, { uri, ...scope }),
+    choose: (choices: Files, scope: Partial<ReviewScope> = {}) => chooseInReview(editor, { uri, ...scope }, choices),
+    readEdited: ({ files: editedFiles }: Review) => readEditedFiles(root, editedFiles),
   };
 }
 
-const listTicked = ({ fields, resolutions }: UnownedFieldsPreview) => [...fields, ...resolutions].filter(({ state }) => state === "ticked");
+/** Nothing shows whether these two managers write again, so the user chooses. */
+const theirs = { "containers[app].resources.requests.cpu": "leave", tolerations: "take-theirs" };
 const liveProd = { "live/prod.yaml": printLive("pay", "shop", "payments") };
 
 test.each(["prod/kustomization.yaml", "prod/placement.yaml", "base/deployment.yaml", "base/kustomization.yaml"])(
   "the whole overlay is fixed from %s",
   async (name) => {
-    const { preview, readEdited } = await open(liveProd, `pay/${name}`);
-    const shown = await preview();
-    expect(
-      listTicked(shown)
-        .map((row) => row.name)
-        .sort(),
-    ).toEqual(["containers[app].resources.requests.cpu", "replicas", "tolerations"]);
+    const { choose, readEdited } = await open(liveProd, `pay/${name}`);
+    const shown = await choose(theirs);
     expect(shown.verdict).toEqual({ outcome: "succeeds", text: "After these edits, the apply of pay/prod will succeed" });
-    expect(shown.verdictNow).toBe("Now, the apply of pay/prod fails with 3 conflicts");
     const edited = readEdited(shown);
     expect(Object.keys(edited).sort()).toEqual(["pay/prod/kustomization.yaml", "pay/prod/placement.yaml"]);
     expect(edited["pay/prod/placement.yaml"]).toContain("NoSchedule}\n      - {key: spot, operator: Exists, effect: NoSchedule}\n");
   },
 );
 
-test("the verdict follows the ticks", async () => {
-  const { preview } = await open(liveProd, "pay/prod/kustomization.yaml");
-  const rows = listTicked(await preview());
-  const without = async (name: string) => (await preview({ ticked: rows.flatMap((row) => (row.name === name ? [] : row.id)) })).verdict;
+test("the verdict follows the choices, of which only the recommended one is made at first", async () => {
+  const { preview, choose } = await open(liveProd, "pay/prod/kustomization.yaml");
+  expect(listRows(await preview())).toMatchInlineSnapshot(`
+    [
+      "containers[app].resources.requests.cpu: take-theirs leave keep-mine",
+      "replicas: [leave] take-theirs keep-mine",
+      "tolerations: take-theirs keep-mine",
+    ]
+  `);
   for (const name of ["tolerations", "replicas"])
-    expect(await without(name)).toEqual({
+    expect((await choose({ ...theirs, [name]: "none" })).verdict).toEqual({
       outcome: "fails",
-      text: `After these edits, the apply of pay/prod will still fail with 1 conflict: ${name}`,
+      text: `The apply will fail until you choose for ${name}`,
     });
-  expect((await preview({ ticked: [] })).verdict.text).toMatch(/^Without an edit, .* 3 conflicts/);
 });
 
 test("a base of two overlays with conflicts asks which one, and the answer covers that overlay's other objects", async () => {
@@ -105,20 +95,25 @@ test("a base of two overlays with conflicts asks which one, and the answer cover
   const { preview, readEdited } = await open(moreFiles, "pay/base/deployment.yaml");
   const { choices = [] } = (await preview()) as { choices?: readonly { unit: string; name: string }[] };
   expect(choices.map(({ name }) => name)).toEqual(["pay/prod", "pay/stage"]);
-  const shown = await preview({ unit: choices[1]?.unit ?? "" });
+  const unit = choices[1]?.unit ?? "";
+  const { rows } = await preview({ unit });
+  const shown = await preview({
+    unit,
+    choices: Object.fromEntries(rows.map(({ id, name }) => [id, name === "tolerations" ? "take-theirs" : "leave"])),
+  });
   expect(shown.verdict.text).toBe("After these edits, the apply of pay/stage will succeed");
   expect(Object.keys(readEdited(shown)).sort()).toEqual(["pay/stage/cart.yaml", "pay/stage/kustomization.yaml"]);
 });
 
 test("an object whose live state is unknown keeps the verdict from being an all-clear", async () => {
-  const { preview } = await open(
+  const { choose } = await open(
     {
       "live/cart.yaml": printLive("cart", "shop"),
       "two.yaml": `${read("plain/cart.yaml")}---\napiVersion: v1\nkind: ConfigMap\nmetadata: {name: other, namespace: shop}\n`,
     },
     "two.yaml",
   );
-  expect((await preview()).verdict.outcome).toBe("notChecked");
+  expect((await choose(theirs)).verdict.outcome).toBe("notChecked");
 });
 
 /** A Flux Kustomization applies cart.yaml, and has applied one more object that is no longer in its folder. */
@@ -151,7 +146,7 @@ test.each([
   expect((await cli("fix --unowned -f apps --live live", { cwd: folderWith(files).root })).stderr).toContain(text);
 });
 
-test("a list that the user has changed too is merged in its own style, and the heading says that it needs force", async () => {
+test("a list that the user has changed too is merged in its own style, and the review ends in force", async () => {
   const { spec, ...object } = parse(read("plain/policy.yaml"));
   const entry = (manager: string, operation: string, fields: object) =>
     toEntry(manager, operation, fields, { apiVersion: object.apiVersion });
@@ -159,23 +154,21 @@ test("a list that the user has changed too is merged in its own style, and the h
   const ingress = [...spec.ingress, { from: [{ podSelector: { matchLabels: { app: "scraper" } } }] }];
   const live = JSON.stringify({ ...object, metadata: { ...object.metadata, uid: "1", managedFields }, spec: { ...spec, ingress } });
   const text = `${read("plain/policy.yaml")}    - from: [{podSelector: {matchLabels: {app: refunds}}}]\n`;
-  const { preview, readEdited } = await open({ "live/policy.yaml": live, "plain/policy.yaml": text }, "plain/policy.yaml");
-  const shown = await preview();
-  expect(shown.resolutions.map(({ state, title }) => `${state} ${title}`)).toEqual([
-    expect.stringMatching(/^ticked ingress: Merge: add scraper/),
-    expect.stringMatching(/^unticked .*undoes your edit/),
-  ]);
-  expect(shown.verdict).toEqual({ outcome: "fails", text: expect.stringContaining("must be forced once") });
+  const { preview, choose, readEdited } = await open({ "live/policy.yaml": live, "plain/policy.yaml": text }, "plain/policy.yaml");
+  expect(listRows(await preview())).toEqual(["ingress: merge take-theirs keep-mine"]);
+  const shown = await choose({ ingress: "merge" });
+  expect(shown.verdict).toEqual({ outcome: "succeeds", text: expect.stringContaining("if you apply once with --force-conflicts") });
+  expect(shown.steps).toMatchObject([{ kind: "option", line: "--force-conflicts" }]);
   expect(readEdited(shown)["plain/policy.yaml"]?.split("\n").sort()).toEqual(
     `${text}    - from: [{podSelector: {matchLabels: {app: scraper}}}]\n`.split("\n").sort(),
   );
-  expect((await preview({ ticked: [shown.resolutions[1]?.id ?? ""] })).verdict.outcome).toBe("succeeds");
+  expect(await choose({ ingress: "take-theirs" })).toMatchObject({ verdict: { outcome: "succeeds" }, steps: [] });
 });
 
-test("the command line makes the same edits, and prints the verdict", async () => {
+test("the command line leaves the fields and keeps the added items without asking, and prints the verdict", async () => {
   const { root } = folderWith({ ...sharedFieldFiles, ...liveProd });
   const { stderr } = await cli("fix --unowned --write -k pay/prod --live live", { cwd: root });
-  expect(stderr).toContain("Use the live value of tolerations (adds spot)\nAfter these edits, the apply of pay/prod will succeed\n");
+  expect(stderr).toContain("Take theirs: write the live value of tolerations\nAfter these edits, the apply of pay/prod will succeed\n");
   expect(stderr).not.toContain("kept tolerations");
   expect((await cli("check -k pay/prod --live live", { cwd: root })).code).toBe(0);
 });

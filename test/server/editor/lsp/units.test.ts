@@ -89,6 +89,7 @@ test("a base of several overlays shows the verdict of each", async () => {
   expect(lenses?.map(({ command }) => command?.title)).toEqual([
     "$(error) Apply of prod will fail (1 apply conflict) · dev: No change to this file's objects",
     removeUnownedLens,
+    ...["Leave it to them (recommended)", "Take theirs", "Keep mine…", "Compare"],
   ]);
   expect(editor.statuses.get(uri)?.text).toBe("prod: 1 apply conflict · dev: no change");
   expect(await request(previewApplyRequest, lenses?.[0]?.command?.arguments?.[0])).toMatchObject({

@@ -1,4 +1,5 @@
 /** Dry runs over LSP: the lens, the confirmation, what is sent after it, and editors without our commands. */
+
 import { afterEach, expect, test } from "vitest";
 import { type CodeLens, CodeLensRequest } from "vscode-languageserver";
 import {
@@ -7,6 +8,7 @@ import {
   type DryRunResponse,
   dryRunPlanRequest,
   dryRunRequest,
+  showStatusMenuCommand,
 } from "../../../../shared/messages.ts";
 import { previewApplyCommand } from "../../../../shared/protocol/preview.ts";
 import { type ApiServer, declareDryRuns, startApiServer } from "../../../support/apiServer.ts";
@@ -59,7 +61,7 @@ async function start(options: WireOptions = {}): Promise<{ server: ApiServer; ed
 /** The verdicts, without the fixes beside them. */
 const lensesOf = async (editor: LspClient): Promise<readonly CodeLens[]> =>
   ((await editor.connection.sendRequest(CodeLensRequest.type, { textDocument: { uri } })) ?? []).filter(
-    ({ command }) => !command?.title.includes("Fix: "),
+    ({ command }) => command?.command === previewApplyCommand || command?.command === showStatusMenuCommand,
   );
 const titlesOf = async (editor: LspClient): Promise<readonly (string | undefined)[]> =>
   (await lensesOf(editor)).map(({ command }) => command?.title);

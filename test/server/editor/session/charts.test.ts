@@ -118,7 +118,7 @@ test("findings, hovers and fixes are located at the value or the template line",
   const hover = async (name: string, text: string, word: string) => (await it.session.hoverAt(name, text.indexOf(word)))?.markdown;
   expect(await hover(environment, prod, "replicas")).toBe("Set by the autoscaler · `kube-controller-manager` (by scaling) · a controller");
   expect(await hover(web, template, "replicas")).toBe("Set by the autoscaler · `kube-controller-manager` (by scaling) · a controller");
-  expect((await it.session.hoverAt(environment, prod.indexOf("replicas")))?.fixes[0]?.link).toBe("Remove the field from the chart");
+  expect((await it.session.hoverAt(environment, prod.indexOf("replicas")))?.actions).toContain("resolve");
   expect(await hover(web, template, "minReady")).toBe(
     "Set by kubectl edit · `kubectl-edit` (Update) · an edit by hand  \nRemove it from the file and it stays 9",
   );

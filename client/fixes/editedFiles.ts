@@ -1,0 +1,82 @@
+/**
+ * Makes the edits of a fix, and saves what the user would not see as unsaved.
+ * Invariant: no file is edited unless all of them still have the text that the edits were made for.
+ */
+
+import * as vscode from "vscode";
+import type { EditedFile } from "../../shared/protocol/review.ts";
+import { toRange } from "../documents.ts";
+import { notify } from "../plainText.ts";
+
+/** Edits all files in one undo step. Returns false, and tells the user why, if nothing was edited. */
+export async function editFiles(files: readonly EditedFile[]): Promise<boolean> {
+  for (const { uri, text } of files) {
+    if ((await openDocument(uri)).getText() === text) continue;
+    void notify("A file has changed since it was read, so nothing was written. Try again.");
+    return false;
+  }
+  const [file, secondFile] = files;
+  if (file === undefined) return true;
+  const isEdited = await (secondFile === undefined ? editInEditor(file) : editWorkspace(files));
+  if (!isEdited) void notify(secondFile === undefined ? "This file is read-only." : "The files could not be edited.");
+  return isEdited;
+}
+
+/** An editor respects a read-only file, which a workspace edit would bypass. */
+async function editInEditor(file: EditedFile): Promise<boolean> {
+  const document = await openDocument(file.uri);
+  const editor = findEditor(document);
+  if (editor === undefined) return editWorkspace([file]);
+  const { version } = document;
+  await editor.edit((builder) => {
+    for (const { range, newText } of file.edits) builder.replace(toRange(range), newText);
+  });
+  return document.version !== version;
+}
+
+async function editWorkspace(files: readonly EditedFile[]): Promise<boolean> {
+  const workspaceEdit = new vscode.WorkspaceEdit();
+  for (const { uri, edits } of files) {
+    for (const { range, newText } of edits) workspaceEdit.replace(vscode.Uri.parse(uri), toRange(range), newText);
+  }
+  return vscode.workspace.applyEdit(workspaceEdit);
+}
+
+/**
+ * Saves the files of one fix if any of them is not on screen, since an apply reads the disk. They are saved together, because half of a fix
+ * may be worse than none.
+ */
+export async function saveIfHidden(uris: readonly string[]): Promise<void> {
+  if (uris.map(findDocument).some((document) => document !== undefined && findEditor(document) === undefined)) await saveFiles(uris);
+}
+
+/** Returns false, and tells the user, if a file stays unsaved. An untitled document has no place on the disk, and is left alone. */
+export async function saveFiles(uris: readonly string[]): Promise<boolean> {
+  let isSaved = true;
+  for (const document of listUnsavedDocuments(uris)) {
+    if ((await document.save()) || !document.isDirty) continue;
+    isSaved = false;
+    await vscode.window.showTextDocument(document, { preview: false });
+    void notify(`${vscode.workspace.asRelativePath(document.uri)} could not be saved. Save it before you apply.`, { isWarning: true });
+  }
+  return isSaved;
+}
+
+export function listUnsavedDocuments(uris: readonly string[]): readonly vscode.TextDocument[] {
+  return [...new Set(uris.flatMap((uri) => findDocument(uri) ?? []))].filter(({ isDirty, isUntitled }) => isDirty && !isUntitled);
+}
+
+export function openDocument(uri: string): Thenable<vscode.TextDocument> {
+  return vscode.workspace.openTextDocument(vscode.Uri.parse(uri));
+}
+
+/** The server may encode a path differently than VS Code does. */
+function findDocument(uri: string): vscode.TextDocument | undefined {
+  const wanted = vscode.Uri.parse(uri).toString();
+  return vscode.workspace.textDocuments.find((document) => document.uri.toString() === wanted);
+}
+
+/** The left side of a diff is an editor too, but it has no column and takes no edit. */
+function findEditor(document: vscode.TextDocument): vscode.TextEditor | undefined {
+  return vscode.window.visibleTextEditors.find((editor) => editor.document === document && editor.viewColumn !== undefined);
+}

@@ -1,0 +1,58 @@
+/** The state of an open review, and what its one button does in each. */
+
+import type { Review, ReviewStep } from "../../shared/protocol/review.ts";
+
+export interface ReviewState {
+  readonly review: Review;
+  /** `checking`: a choice is being simulated. `outdated`: the review could not be made again. `done`: only its steps are left. */
+  readonly phase: "open" | "checking" | "outdated" | "writing" | "done";
+  /** The files that the button saves: the edited ones, and the unsaved ones that the verdict rests on. */
+  readonly fileNames: readonly string[];
+  readonly notice?: string;
+}
+
+/** What a click in the review asks for. */
+export type ReviewAction =
+  | { readonly kind: "accept" }
+  | { readonly kind: "diff" }
+  | { readonly kind: "choose"; readonly row: string; readonly choice: string }
+  | { readonly kind: "compare"; readonly row: string }
+  | { readonly kind: "copy"; readonly step: number };
+
+export interface ReviewButton {
+  readonly label: string;
+  readonly action: "accept" | "close" | "none";
+  /** Only a button that ends in an apply without harm looks inviting. */
+  readonly isPrimary: boolean;
+}
+
+export function describeButton({ review, phase, fileNames }: ReviewState): ReviewButton {
+  const close: ReviewButton = { label: "Close", action: "close", isPrimary: false };
+  if (phase === "done" || phase === "outdated") return close;
+  if (phase !== "open") return { label: "Checking…", action: "none", isPrimary: false };
+  const { outcome } = review.verdict;
+  const parts: string[] = [];
+  if (fileNames.length > 0) parts.push(`save ${fileNames.length === 1 ? fileNames[0] : `${fileNames.length} files`}`);
+  if (review.steps.length > 0) parts.push(`copy the ${hasCommand(review.steps) ? "command" : "option"}`);
+  if (parts.length === 0)
+    return review.rows.some(({ needsChoice }) => needsChoice) ? { ...close, label: "Choose above", action: "none" } : close;
+  const isHarmful = outcome === "fails" || outcome === "losesData";
+  const text = `${parts.join(" and ")}${isHarmful ? " anyway" : ""}`;
+  return { label: text.charAt(0).toUpperCase() + text.slice(1), action: "accept", isPrimary: !isHarmful };
+}
+
+function hasCommand(steps: readonly ReviewStep[]): boolean {
+  return steps.some(({ kind }) => kind === "command");
+}
+
+/** The steps that the button copies. An option is no part of a command line, so it is copied only where there is no command. */
+export function listCopiedSteps(steps: readonly ReviewStep[]): readonly ReviewStep[] {
+  const copiedKind = hasCommand(steps) ? "command" : "option";
+  return steps.filter(({ kind }) => kind === copiedKind);
+}
+
+export function joinLinesToCopy(steps: readonly ReviewStep[]): string {
+  return listCopiedSteps(steps)
+    .flatMap(({ line }) => line ?? [])
+    .join(" && ");
+}

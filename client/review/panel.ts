@@ -1,0 +1,76 @@
+/** The web view of the review. It loads nothing, and its script only shows the markup that it is sent and reports clicks. */
+
+import { randomUUID } from "node:crypto";
+import * as vscode from "vscode";
+import { renderReview } from "./markup.ts";
+import type { ReviewAction, ReviewState } from "./model.ts";
+import { reviewStyle } from "./style.ts";
+
+export interface ReviewPanel {
+  show(state: ReviewState): void;
+  close(): void;
+}
+
+interface PanelListeners {
+  onAction(action: ReviewAction): void;
+  onClose(): void;
+}
+
+/** package.json binds a key in this view. */
+const viewType = "fieldOwnership.review";
+
+/** New markup keeps the focus and the unfolded groups of the old. */
+const script = `
+const vscode = acquireVsCodeApi();
+const main = document.querySelector("main");
+window.addEventListener("message", ({ data }) => {
+  const focusedKey = document.activeElement?.dataset.key;
+  const openKeys = [...main.querySelectorAll("details[open]")].map((details) => details.dataset.key);
+  main.innerHTML = data;
+  for (const element of main.querySelectorAll("[data-key]")) {
+    if (openKeys.includes(element.dataset.key)) element.open = true;
+    if (element.dataset.key === focusedKey) element.focus({ preventScroll: true });
+  }
+});
+main.addEventListener("click", ({ target }) => {
+  const action = target.closest("button")?.dataset.action;
+  if (action !== undefined) vscode.postMessage(JSON.parse(action));
+});
+vscode.postMessage({ kind: "ready" });
+`;
+
+export function openReviewPanel(title: string, { onAction, onClose }: PanelListeners): ReviewPanel {
+  const options = { enableScripts: true, enableForms: false, localResourceRoots: [] };
+  const panel = vscode.window.createWebviewPanel(viewType, title, vscode.ViewColumn.Beside, options);
+  const nonce = randomUUID();
+  let markup = "";
+  let isClosed = false;
+  panel.webview.onDidReceiveMessage((message: ReviewAction | { readonly kind: "ready" }) => {
+    // A hidden web view is unloaded, and starts empty when it is shown again.
+    if (message.kind === "ready") void panel.webview.postMessage(markup);
+    else onAction(message);
+  });
+  panel.onDidDispose(() => {
+    isClosed = true;
+    onClose();
+  });
+  panel.webview.html = `<!DOCTYPE html>
+<html lang="en">
+<head>
+<meta charset="utf-8">
+<meta http-equiv="Content-Security-Policy" content="default-src 'none'; style-src 'nonce-${nonce}'; script-src 'nonce-${nonce}'">
+<style nonce="${nonce}">${reviewStyle}</style>
+</head>
+<body><main></main><script nonce="${nonce}">${script}</script></body>
+</html>`;
+  return {
+    show(state) {
+      const newMarkup = renderReview(state);
+      // A click is lost if its button is replaced between the press and the release.
+      if (isClosed || newMarkup === markup) return;
+      markup = newMarkup;
+      void panel.webview.postMessage(markup);
+    },
+    close: () => panel.dispose(),
+  };
+}

@@ -1,0 +1,182 @@
+/**
+ * Runs the review: opens it beside the file, follows the choices, the text and the cluster, and carries it out.
+ * Invariant: nothing is written unless a fresh answer equals the one on screen.
+ */
+
+import path from "node:path";
+import * as vscode from "vscode";
+import {
+  acceptReviewRequest,
+  compareFieldCommand,
+  type FieldParams,
+  type Review,
+  type ReviewScope,
+  reviewCommand,
+  reviewRequest,
+  type UnitChoice,
+} from "../../shared/protocol/review.ts";
+import { debounce } from "../debounce.ts";
+import { getParamsAtCursor } from "../documents.ts";
+import type { FeatureHost } from "../feature.ts";
+import { editFiles, listUnsavedDocuments, openDocument, saveFiles } from "../fixes/editedFiles.ts";
+import type { EditsDiff } from "../fixes/editsDiff.ts";
+import { escapeUiText, notify, promptToOpenManifest } from "../plainText.ts";
+import { describeButton, joinLinesToCopy, type ReviewAction, type ReviewState } from "./model.ts";
+import { openReviewPanel, type ReviewPanel } from "./panel.ts";
+
+interface OpenReview {
+  scope: ReviewScope;
+  state: ReviewState;
+  /** Counts the requests, so that the answer to an earlier one does not undo a later choice. */
+  requestCount: number;
+  readonly panel: ReviewPanel;
+  /** The editor group of the source file, where diffs open. */
+  readonly column: vscode.ViewColumn;
+}
+
+const diffTitle = "Proposed edits";
+const debounceMs = 300;
+/** While this context key is set, package.json offers the review's commands. */
+const contextKey = "fieldOwnership.choosesFields";
+
+export function registerReview(host: FeatureHost, diff: EditsDiff): void {
+  let current: OpenReview | undefined;
+
+  async function start(scope: ReviewScope | undefined): Promise<void> {
+    if (scope === undefined) return void promptToOpenManifest();
+    const progress = { location: vscode.ProgressLocation.Window, title: "Trying the resolutions" };
+    const answer = await vscode.window.withProgress(progress, () => host.request(reviewRequest, scope));
+    if ("problem" in answer && answer.choices === undefined) return void notify(`${answer.problem}.`);
+    if ("problem" in answer) {
+      const unit = await askForUnit(answer.choices ?? []);
+      return unit === undefined ? undefined : start({ ...scope, unit });
+    }
+    current?.panel.close();
+    // The server follows only open files, and a preview tab would close when a diff opens.
+    const { viewColumn: column = vscode.ViewColumn.One } = await vscode.window.showTextDocument(await openDocument(scope.uri), {
+      preview: false,
+    });
+    const panel = openReviewPanel(answer.title, { onAction: (action) => void act(action).catch(host.logError), onClose: () => end(panel) });
+    current = { scope: { ...scope, unit: answer.unit }, state: toState(answer), requestCount: 0, panel, column };
+    panel.show(current.state);
+    await vscode.commands.executeCommand("setContext", contextKey, true);
+  }
+
+  function end(panel: ReviewPanel): void {
+    if (current?.panel !== panel) return;
+    current = undefined;
+    void vscode.commands.executeCommand("setContext", contextKey, false);
+    void diff.close();
+  }
+
+  function show(open: OpenReview, state: ReviewState): void {
+    open.state = state;
+    open.panel.show(state);
+  }
+
+  async function refresh(open: OpenReview): Promise<void> {
+    const requestCount = ++open.requestCount;
+    const answer = await host.request(reviewRequest, open.scope);
+    if (current !== open || open.requestCount !== requestCount) return;
+    show(open, "problem" in answer ? { ...open.state, phase: "outdated", notice: answer.problem } : toState(answer));
+    if ("problem" in answer || !diff.shows(diffTitle, answer.files)) await diff.close();
+    else await diff.show(diffTitle, answer.files);
+  }
+
+  async function choose(open: OpenReview, rowId: string, choice: string): Promise<void> {
+    const { state, scope } = open;
+    open.scope = { ...scope, choices: { ...scope.choices, [rowId]: choice } };
+    const rows = state.review.rows.map((row) => (row.id === rowId ? { ...row, chosen: choice, remarks: [] } : row));
+    show(open, { ...state, phase: "checking", review: { ...state.review, rows } });
+    await refresh(open);
+  }
+
+  async function accept(open: OpenReview): Promise<void> {
+    const { state, scope, panel } = open;
+    const { action } = describeButton(state);
+    if (action === "close") panel.close();
+    if (action !== "accept") return;
+    open.requestCount++;
+    show(open, { ...state, phase: "writing" });
+    const answer = await host.request(acceptReviewRequest, { ...scope, fingerprint: state.review.fingerprint }).catch(reportFailure);
+    if (current !== open) return;
+    if ("problem" in answer) return show(open, { ...state, phase: "outdated", notice: answer.problem });
+    if (answer.fingerprint !== state.review.fingerprint)
+      return show(open, {
+        ...toState(answer),
+        notice: "A file or the cluster has changed, so nothing was written. Check the review again",
+      });
+    await diff.close();
+    const isWritten = (await editFiles(answer.files)) && (await saveFiles(listFileUris(answer)));
+    if (!isWritten) return refresh(open);
+    if (answer.steps.length === 0) return panel.close();
+    await vscode.env.clipboard.writeText(joinLinesToCopy(answer.steps));
+    show(open, { review: answer, fileNames: state.fileNames, phase: "done" });
+  }
+
+  function reportFailure(error: unknown): { readonly problem: string } {
+    host.logError(error);
+    return { problem: "The language server did not answer, so nothing was written" };
+  }
+
+  async function act(action: ReviewAction): Promise<void> {
+    const open = current;
+    if (open === undefined) return;
+    const { scope, state, column } = open;
+    if (action.kind === "accept") return accept(open);
+    if (action.kind === "choose") return isFollowing(open) ? choose(open, action.row, action.choice) : undefined;
+    if (action.kind === "copy") return copyLine(state.review.steps[action.step]?.line);
+    await vscode.window.showTextDocument(await openDocument(scope.uri), { viewColumn: column, preview: false });
+    if (action.kind === "diff") {
+      await diff.close();
+      return diff.show(diffTitle, state.review.files);
+    }
+    const params: FieldParams = { uri: scope.uri, unitName: state.review.unitName, field: action.row };
+    await vscode.commands.executeCommand(compareFieldCommand, params);
+  }
+
+  const debouncedRefresh = debounce(host, debounceMs, async () => {
+    if (current !== undefined && isFollowing(current)) await refresh(current);
+  });
+  const { registerCommand } = vscode.commands;
+  host.register(
+    // An editor's context menu passes the URI of its file.
+    registerCommand(reviewCommand, (origin?: ReviewScope | vscode.Uri) => {
+      const target = origin ?? vscode.window.activeTextEditor?.document.uri;
+      return start(target instanceof vscode.Uri ? { uri: target.toString() } : target);
+    }),
+    registerCommand("fieldOwnership.removeUnownedFieldsOfObject", () => start(getParamsAtCursor())),
+    registerCommand("fieldOwnership.writeChosenFields", () => act({ kind: "accept" })),
+    registerCommand("fieldOwnership.writeChosenFieldsByKey", () => act({ kind: "accept" })),
+    registerCommand("fieldOwnership.discardChosenFields", () => current?.panel.close()),
+    host.serverResults.event(debouncedRefresh.schedule),
+    vscode.workspace.onDidChangeTextDocument(({ document }) => debouncedRefresh.scheduleFor(document)),
+    { dispose: () => current?.panel.close() },
+  );
+}
+
+/** Once a review is accepted, it keeps showing the steps that are left, whatever its own edits change. */
+function isFollowing({ state: { phase } }: OpenReview): boolean {
+  return phase !== "writing" && phase !== "done";
+}
+
+function listFileUris({ files, sourceUris }: Review): readonly string[] {
+  return [...files.map(({ uri }) => uri), ...sourceUris];
+}
+
+function toState(review: Review): ReviewState {
+  const uris = [...review.files.map(({ uri }) => vscode.Uri.parse(uri)), ...listUnsavedDocuments(review.sourceUris).map(({ uri }) => uri)];
+  return { review, phase: "open", fileNames: [...new Set(uris.map((uri) => uri.path))].map((file) => path.posix.basename(file)) };
+}
+
+async function askForUnit(choices: readonly UnitChoice[]): Promise<string | undefined> {
+  const rows = choices.map(({ unit, name, description }) => ({ unit, label: escapeUiText(name), description: escapeUiText(description) }));
+  const placeHolder = "This file is part of several overlays or releases. Which one do you want to fix?";
+  return (await vscode.window.showQuickPick(rows, { placeHolder }))?.unit;
+}
+
+async function copyLine(line: string | undefined): Promise<void> {
+  if (line === undefined) return;
+  await vscode.env.clipboard.writeText(line);
+  vscode.window.setStatusBarMessage("Copied", 5_000);
+}

@@ -1,0 +1,91 @@
+/** Words a dispute's proposals for the editor's lens, hover and quick fixes. This is cheap enough for a keystroke. */
+
+import { printPath } from "../../../shared/fieldpath/printPath.ts";
+import { isCollection, stringAt } from "../../../shared/fieldpath/value.ts";
+import { type ContestedField, type Intent, labelIntent, type Offer } from "../../../shared/intents.ts";
+import { getUpToDateLiveObject, isSimulated } from "../../../shared/ownership/snapshot.ts";
+import { shortenDifferingValues } from "../../../shared/ownership/text/differingText.ts";
+import { formatCount, formatOwnerNames } from "../../../shared/ownership/words.ts";
+import { fitFieldIntoTitle, fitTextIntoTitle } from "../fixes/titles.ts";
+import { isInjectedValue } from "../rules/advice/force.ts";
+import type { Dispute, Proposal } from "./model.ts";
+import { listProposals } from "./proposals.ts";
+import { orderIntents } from "./recommendation.ts";
+
+const maxValueLength = 14;
+
+/** The namespace is the live object's, since a manifest may leave it to its deployer. */
+export function identifyDispute({ snapshot: { object, live }, field }: Dispute): string {
+  const namespace = stringAt(getUpToDateLiveObject(live), "metadata", "namespace") ?? "";
+  return `${object.kind}/${namespace}/${object.name}:${printPath(field.path)}`;
+}
+
+/** Undefined against a simulated base, whose managedFields are not those of any cluster. */
+export function describeContestedField(
+  dispute: Dispute,
+  recommended: Intent | undefined,
+  failures?: ReadonlyMap<Intent, string>,
+): ContestedField | undefined {
+  if (isSimulated(dispute.snapshot.live)) return undefined;
+  const offers: Offer[] = [];
+  for (const intent of new Set([recommended, ...orderIntents(dispute)])) {
+    if (intent === undefined || failures?.has(intent)) continue;
+    const [proposal] = listProposals(dispute, intent);
+    if (proposal === undefined) continue;
+    const isRecommended = intent === recommended;
+    offers.push({ intent, title: composeTitle(dispute, proposal, isRecommended), isRecommended, needsReview: !onlyEditsFiles(proposal) });
+  }
+  return { id: identifyDispute(dispute), offers };
+}
+
+function onlyEditsFiles({ writes, leaving, liveChange, options, resetsOnce }: Proposal): boolean {
+  return (writes ?? leaving) !== undefined && (liveChange ?? options ?? resetsOnce) === undefined;
+}
+
+function composeTitle(dispute: Dispute, proposal: Proposal, isRecommended: boolean): string {
+  const { snapshot, field, leftovers } = dispute;
+  const label = labelIntent(proposal.intent);
+  if (proposal.intent === "take-over")
+    return fitTextIntoTitle(formatOwnerNames(snapshot, field.managers), (names) => `${label} from ${names}`);
+  const compose = (name: string): string => `${label}: ${describeStep(dispute, proposal, name, isRecommended)}`;
+  if (dispute.kind === "extra" && leftovers.length > 1) return compose(formatCount(leftovers.length, "field"));
+  return fitFieldIntoTitle(dispute.kind === "excluded" ? (leftovers[0] ?? field).path : field.path, compose);
+}
+
+function describeStep(dispute: Dispute, proposal: Proposal, name: string, isRecommended: boolean): string {
+  const { snapshot, kind, authorship } = dispute;
+  const { intent, leaving } = proposal;
+  if (intent === "keep-mine") return describeKeepingMine(dispute, proposal, name);
+  if (intent === "merge") return `keep both changes to ${name}`;
+  if (kind === "extra") return intent === "leave" ? `keep ${name} out of the file` : `add ${name} to the file`;
+  if (authorship.hasOwnEdit && !isRecommended) return `drop your edit of ${name}`;
+  if (leaving === "ignore-rule") return `ignore ${name}`;
+  if (leaving === "removal") return snapshot.rendered === undefined ? `remove ${name} from the file` : `stop setting ${name}`;
+  const values = formatValues(dispute);
+  return values === undefined ? `copy the live ${name}` : `set ${name} to ${values.live}${describeDuration(dispute)}`;
+}
+
+function describeKeepingMine(dispute: Dispute, { options = [] }: Proposal, name: string): string {
+  const { kind } = dispute;
+  if (kind === "extra" || kind === "excluded") return `remove ${name} from the cluster`;
+  if (kind === "lost-item") return "apply server-side";
+  if (kind === "changed-key") return `restore ${name}`;
+  if (options.some((option) => option.kind === "field-manager")) return "apply under the former manager name";
+  const values = formatValues(dispute);
+  return `${values === undefined ? `overwrite the live ${name}` : `overwrite ${name} with ${values.sent}`}${describeDuration(dispute)}`;
+}
+
+/** A value does not last against a manager that keeps writing the field. */
+function describeDuration({ habit }: Dispute): string {
+  return habit === "rewrites" ? ", for now" : "";
+}
+
+/** Undefined unless both values are scalars that may be shown. */
+function formatValues({ snapshot, field }: Dispute): { readonly live: string; readonly sent: string } | undefined {
+  const { object } = snapshot;
+  const { live, sent } = field;
+  if (live === undefined || sent === undefined || isCollection(live) || isCollection(sent)) return undefined;
+  if (object.kind === "Secret" || object.hasMaskedValues || isInjectedValue(snapshot, field)) return undefined;
+  const [liveText, sentText] = shortenDifferingValues(live, sent, maxValueLength);
+  return { live: liveText, sent: sentText };
+}

@@ -1,0 +1,115 @@
+/**
+ * Keeps the offers of contested fields in step with their simulation. A finding arrives with offers that are only proposed. They are tried
+ * when typing pauses or the user asks for fixes, and every surface then shows those that have passed.
+ * Invariant: the squiggle, the lens, the hover and the quick fixes of a field read one list, the file's findings.
+ */
+
+import type { ContestedField, Offer } from "../../../shared/intents.ts";
+import type { Finding } from "../../../shared/ownership/finding.ts";
+import type { ReviewFocus } from "../../../shared/protocol/review.ts";
+import { LRUCache } from "../../io/caching/lruCache.ts";
+import type { TriedField } from "../../unit/queries/public.ts";
+import type { FileFinding } from "../../unit/types/public.ts";
+import type { Session } from "../session/model.ts";
+
+/** A finding with its offers as they were proposed. `getOffers` has those that stand. */
+export type ContestedFinding = FileFinding & { readonly contested: ContestedField };
+
+export interface ContestedFields {
+  list(session: Session, uri: string): Promise<readonly ContestedFinding[]>;
+  /** Empty for a finding that is not contested. */
+  getOffers(finding: Finding): readonly Offer[];
+  tryNow(session: Session, uri: string, finding: ContestedFinding): Promise<TriedField | undefined>;
+  /** Tries the fields that are not tried yet, unless this is called again for the file before typing has paused. */
+  tryLater(uri: string, findings: readonly ContestedFinding[]): void;
+}
+
+interface ContestedFieldsHost {
+  enqueue(work: (session: Session) => unknown): void;
+  getVersion(uri: string): number | undefined;
+  /** Called when a trial has changed what a file shows. */
+  onChange(uri: string): void;
+}
+
+interface KnownTrial {
+  readonly signature: string;
+  readonly offers: readonly Offer[];
+}
+
+const pauseMs = 600;
+/** A file with more contested fields has each tried only when its fixes are asked for. */
+const maxBackgroundTrials = 25;
+const maxKnownTrials = 500;
+
+export function createContestedFields({ enqueue, getVersion, onChange }: ContestedFieldsHost): ContestedFields {
+  const trialsByField = new LRUCache<string, KnownTrial>({ max: maxKnownTrials });
+  const timersByUri = new Map<string, ReturnType<typeof setTimeout>>();
+
+  function getOffers(finding: Finding): readonly Offer[] {
+    const offers = finding.contested?.offers ?? [];
+    const known = offers.length === 0 ? undefined : trialsByField.get(getKey(finding));
+    if (known === undefined) return offers;
+    if (known.signature === getSignature(finding)) return known.offers;
+    // An intent that has failed is likely to fail again, and would flicker while the user types.
+    return offers.filter(({ intent }) => known.offers.some((offer) => offer.intent === intent));
+  }
+
+  async function tryNow(session: Session, uri: string, finding: ContestedFinding): Promise<TriedField | undefined> {
+    const tried = await session.tryField(uri, toFocus(finding));
+    if (tried === undefined) return undefined;
+    const shown = JSON.stringify(getOffers(finding));
+    trialsByField.set(getKey(finding), { signature: getSignature(finding), offers: tried.offers });
+    if (JSON.stringify(tried.offers) !== shown) onChange(uri);
+    return tried;
+  }
+
+  async function tryInTurn(
+    session: Session,
+    uri: string,
+    findings: readonly ContestedFinding[],
+    version: number | undefined,
+  ): Promise<void> {
+    for (const finding of findings) {
+      // A request that is waiting goes first.
+      await new Promise((resolve) => setImmediate(resolve));
+      if (getVersion(uri) !== version || timersByUri.has(uri)) return;
+      await tryNow(session, uri, finding);
+    }
+  }
+
+  return {
+    getOffers,
+    tryNow,
+    list: async (session, uri) => (await session.getDiagnostics(uri)).filter(isContested),
+    tryLater(uri, findings) {
+      clearTimeout(timersByUri.get(uri));
+      timersByUri.delete(uri);
+      if (findings.length > maxBackgroundTrials) return;
+      const untried = findings.filter((finding) => trialsByField.get(getKey(finding))?.signature !== getSignature(finding));
+      if (untried.length === 0) return;
+      const version = getVersion(uri);
+      const start = (): void => {
+        timersByUri.delete(uri);
+        enqueue((session) => tryInTurn(session, uri, untried, version));
+      };
+      timersByUri.set(uri, setTimeout(start, pauseMs).unref());
+    },
+  };
+}
+
+function isContested(finding: FileFinding): finding is ContestedFinding {
+  return finding.contested !== undefined;
+}
+
+export function toFocus({ unitName, contested }: Pick<ContestedFinding, "unitName" | "contested">): ReviewFocus {
+  return { unitName, field: contested.id };
+}
+
+function getKey({ unitName, contested }: Finding): string {
+  return `${unitName} ${contested?.id}`;
+}
+
+/** Changes with the values and the evidence that a trial rests on. */
+function getSignature({ message, contested }: Finding): string {
+  return JSON.stringify([message, contested?.offers]);
+}

@@ -1,0 +1,81 @@
+/** The quick fixes of contested fields. The extension's run its command, and other editors get the edits. */
+
+import { type CodeAction, CodeActionKind, type CodeActionParams, CodeActionTriggerKind } from "vscode-languageserver";
+import type { TextDocument } from "vscode-languageserver-textdocument";
+import { formatOfferLabel, type Offer } from "../../../shared/intents.ts";
+import { rangesTouch } from "../../../shared/manifest/model.ts";
+import { toSanitizedLine } from "../../../shared/ownership/words.ts";
+import { composeResolutionTitle } from "../../unit/queries/public.ts";
+import type { Resolution } from "../../unit/types/public.ts";
+import type { Session } from "../session/model.ts";
+import type { ContestedFinding } from "./contestedFields.ts";
+import type { LspHandlerContext } from "./feature.ts";
+import { toOfferCommand } from "./offers.ts";
+import { fromProtocolRange, selectDiagnostics, toCodeActionEdit } from "./protocol.ts";
+
+/** A trial may render the unit several times. */
+const maxFieldsPerMenu = 10;
+
+export interface OfferActions {
+  readonly findings: readonly ContestedFinding[];
+  readonly actions: readonly CodeAction[];
+}
+
+export async function listOfferActions(
+  { contestedFields, clientAbilities }: LspHandlerContext,
+  session: Session,
+  document: TextDocument,
+  params: CodeActionParams,
+): Promise<OfferActions> {
+  const { uri, version } = document;
+  const range = fromProtocolRange(document, params.range);
+  const allFindings = await contestedFields.list(session, uri);
+  const findings = allFindings.filter((finding) => rangesTouch(finding.range, range)).slice(0, maxFieldsPerMenu);
+  // The extension asks after each keystroke, only to show the bulb. Its command tries the resolution in any case.
+  const skipsTrial = clientAbilities.isOwnExtension && params.context.triggerKind === CodeActionTriggerKind.Automatic;
+
+  function toEffect(
+    finding: ContestedFinding,
+    offer: Offer,
+    resolution: Resolution | undefined,
+  ): Pick<CodeAction, "command" | "edit"> | undefined {
+    if (clientAbilities.isOwnExtension) return { command: toOfferCommand(uri, finding, offer) };
+    if (resolution === undefined || resolution.files.length === 0 || resolution.commands.length > 0) return undefined;
+    const ownFile = resolution.files.find((file) => file.uri === uri);
+    const [firstFile, ...furtherFiles] = resolution.files.toSorted((a, b) => Number(b === ownFile) - Number(a === ownFile));
+    const otherFile = ownFile === undefined ? firstFile : undefined;
+    return toCodeActionEdit(
+      document,
+      { edits: firstFile?.edits ?? [], version, furtherFiles, ...(otherFile && { otherFile }) },
+      clientAbilities,
+    );
+  }
+
+  const actions: CodeAction[] = [];
+  for (const finding of findings) {
+    const tried = skipsTrial ? undefined : await contestedFields.tryNow(session, uri, finding);
+    for (const offer of contestedFields.getOffers(finding)) {
+      const resolution = tried?.resolutions.find(({ intent }) => intent === offer.intent);
+      const effect = toEffect(finding, offer, resolution);
+      if (effect === undefined) continue;
+      const text = offer.title + describePlace(finding, findings);
+      const title = clientAbilities.isOwnExtension ? formatOfferLabel(offer, text) : describeEdit(offer, text, resolution);
+      const diagnostics = selectDiagnostics(document, [finding], params.context.diagnostics);
+      const isPreferred = offer.isRecommended && !offer.needsReview;
+      actions.push({ title: toSanitizedLine(title), kind: CodeActionKind.QuickFix, diagnostics, isPreferred, ...effect });
+    }
+  }
+  return { findings, actions };
+}
+
+/** Tells apart the same field of several units or objects. */
+function describePlace(finding: ContestedFinding, findings: readonly ContestedFinding[]): string {
+  if (findings.some(({ unitName }) => unitName !== finding.unitName)) return ` in ${finding.unitName}`;
+  return findings.some(({ object }) => object?.name !== finding.object?.name) ? ` in ${finding.object?.name}` : "";
+}
+
+/** An editor without the review must learn from the title what else an edit does or needs. */
+function describeEdit(offer: Offer, text: string, resolution: Resolution | undefined): string {
+  const title = offer.needsReview && resolution !== undefined ? composeResolutionTitle(resolution) : text;
+  return formatOfferLabel({ ...offer, needsReview: false }, title);
+}

@@ -1,0 +1,94 @@
+/** Handles the requests of the review, and those of a contested field's lens. */
+
+import { createHash } from "node:crypto";
+import path from "node:path";
+import { printPath } from "../../../shared/fieldpath/printPath.ts";
+import { formatObjectKey, toSanitizedLine } from "../../../shared/ownership/words.ts";
+import {
+  acceptReviewRequest,
+  compareFieldRequest,
+  type Review,
+  type ReviewProblem,
+  type ReviewScope,
+  resolveFieldRequest,
+  reviewRequest,
+} from "../../../shared/protocol/review.ts";
+import { isWithin } from "../../io/files/public.ts";
+import type { FileEdits, UnownedFieldRemoval } from "../../unit/types/public.ts";
+import type { Session } from "../session/model.ts";
+import { buildReviewContent, explainEmptyReview } from "../views/review.ts";
+import { listReviewSteps } from "../views/reviewSteps.ts";
+import { toFilePath } from "./editorSettings.ts";
+import { handleRequest, type LspHandlerContext, requestFailed } from "./feature.ts";
+import { toEditedFile } from "./protocol.ts";
+
+interface PlannedReview {
+  readonly review: Review;
+  readonly removal: UnownedFieldRemoval;
+}
+
+export function handleReviews(context: LspHandlerContext, listRoots: () => readonly string[]): void {
+  const { documents, contestedFields } = context;
+
+  async function planReview(session: Session, scope: ReviewScope): Promise<PlannedReview | ReviewProblem> {
+    const { uri, position, unit, focus, choices = {} } = scope;
+    context.subscribeToLiveChanges(uri);
+    await session.waitForLiveReads(uri);
+    const document = documents.get(uri);
+    if (document === undefined) return { problem: "Open a manifest first" };
+    const text = document.getText();
+    const offset = position && document.offsetAt(position);
+    const removal = await session.getUnownedFields(uri, { offset, unit, review: { choices: new Map(Object.entries(choices)), focus } });
+    if (removal === undefined || text !== document.getText()) return { problem: "The file has changed. Open the review again" };
+    const content = buildReviewContent(removal);
+    if (content === undefined) return explainEmptyReview(removal, focus !== undefined);
+    const { edits, furtherFiles = [], sourceUris } = removal;
+    const files = [{ path: toFilePath(uri) ?? uri, uri, text, edits }, ...furtherFiles].filter((file) => file.edits.length > 0);
+    const fingerprint = takeFingerprint(removal, files);
+    return { removal, review: { ...content, files: files.map(toEditedFile), sourceUris, steps: listReviewSteps(removal), fingerprint } };
+  }
+
+  handleRequest(context, reviewRequest, requestFailed, async (session, scope) => {
+    const planned = await planReview(session, scope);
+    return "problem" in planned ? planned : planned.review;
+  });
+
+  handleRequest(context, acceptReviewRequest, requestFailed, async (session, params) => {
+    const planned = await planReview(session, params);
+    if ("problem" in planned) return planned;
+    const { review, removal } = planned;
+    const commands = removal.preview?.commands ?? [];
+    if (review.fingerprint !== params.fingerprint || commands.length === 0) return review;
+    const file = toFilePath(params.uri);
+    // An untitled document has no folder for a patch file, so its command carries the patch.
+    if (file === undefined) return { ...review, steps: listReviewSteps(removal, commands) };
+    const folder = listRoots().find((root) => isWithin(file, root)) ?? path.dirname(file);
+    const { writeCommandFiles } = await import("../../commit/migrate/public.ts");
+    const written = await writeCommandFiles(commands, folder, folder);
+    if ("problem" in written) return { problem: toSanitizedLine(`No file was changed: ${written.problem}`) };
+    return { ...review, steps: listReviewSteps(removal, written.commands) };
+  });
+
+  handleRequest(context, resolveFieldRequest, null, async (session, { uri, unitName, field, intent }) => {
+    const findings = await contestedFields.list(session, uri);
+    const finding = findings.find((candidate) => candidate.contested.id === field && candidate.unitName === unitName);
+    const tried = finding && (await contestedFields.tryNow(session, uri, finding));
+    if (tried?.offers.find((offer) => offer.intent === intent)?.needsReview !== false) return null;
+    return tried.resolutions.find((resolution) => resolution.intent === intent)?.files.map(toEditedFile) ?? null;
+  });
+
+  handleRequest(context, compareFieldRequest, null, async (session, params) => (await session.compareField(params.uri, params)) ?? null);
+}
+
+/** A digest, since the files may hold a Secret's values. */
+function takeFingerprint({ disputes, preview, verdict }: UnownedFieldRemoval, files: readonly FileEdits[]): string {
+  const effects = preview?.effects.map(({ object, consequences }) => [
+    formatObjectKey(object),
+    consequences.map((each) => printPath(each.path)),
+  ]);
+  const choices = disputes.map(({ id, finding: { dispute } }) => [id, dispute.fingerprint, dispute.chosen]);
+  const texts = files.map((file) => [file.path, file.text]);
+  return createHash("sha256")
+    .update(JSON.stringify([verdict, choices, texts, effects]))
+    .digest("hex");
+}

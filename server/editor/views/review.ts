@@ -1,0 +1,116 @@
+/** Words the review: its verdict, one row for each field, and the consequences of the choices. */
+
+import { labelIntent } from "../../../shared/intents.ts";
+import { composeShortHeadline } from "../../../shared/ownership/finding.ts";
+import { capitalize, formatList, formatObjectKey, formatShortFieldPath, toSanitizedLine } from "../../../shared/ownership/words.ts";
+import { keepChoice, type Review, type ReviewProblem, type ReviewRow, removeChoice } from "../../../shared/protocol/review.ts";
+import { describeWhatNewClusterLacks } from "../../checks/fixes/public.ts";
+import { describeAuthor, describeCaveats, summarizeEffects } from "../../unit/queries/public.ts";
+import type { LocatedUnownedField, ReviewedDispute, UnownedFieldRemoval } from "../../unit/types/public.ts";
+
+type ReviewContent = Pick<Review, "title" | "unit" | "unitName" | "verdict" | "rows" | "consequences">;
+
+const groupsByCause: Readonly<Partial<Record<LocatedUnownedField["cause"], string>>> = {
+  serverSet: "Server-set metadata and status",
+  default: "Defaults that the server fills in again",
+};
+
+export function getRemoveUnownedTitle({ isExportedLiveObject }: UnownedFieldRemoval): string {
+  return isExportedLiveObject ? "Turn into a manifest" : "Remove fields I don't own";
+}
+
+export function hasRows({ fields, disputes }: UnownedFieldRemoval): boolean {
+  return disputes.length > 0 || fields.some(({ state }) => state !== "locked");
+}
+
+/** Undefined if there is nothing to choose. */
+export function buildReviewContent(removal: UnownedFieldRemoval): ReviewContent | undefined {
+  const { unit, unitName, verdict, fields, disputes, isExportedLiveObject } = removal;
+  if (verdict === undefined || !hasRows(removal)) return undefined;
+  const disputedIds = new Set(disputes.map(({ fieldId }) => fieldId));
+  const rows = [...disputes.map(toDisputeRow), ...fields.filter(({ id }) => !disputedIds.has(id)).map(toRemovalRow)];
+  return {
+    title: isExportedLiveObject ? "Turn into a manifest" : "Review",
+    unit,
+    unitName: unitName && toSanitizedLine(unitName),
+    verdict: { ...verdict, text: toSanitizedLine(verdict.text) },
+    rows: rows.map(sanitizeRow),
+    consequences: listConsequences(removal).map(toSanitizedLine),
+  };
+}
+
+function toDisputeRow({ id, finding }: ReviewedDispute): ReviewRow {
+  const { dispute, contested, fields = [finding.path] } = finding;
+  const choices = dispute.resolutions.map(({ intent, isRecommended }) => {
+    const label = labelIntent(intent);
+    return { id: intent, label, title: contested?.offers.find((offer) => offer.intent === intent)?.title ?? label, isRecommended };
+  });
+  return {
+    id,
+    name: formatList(fields.map(formatShortFieldPath)),
+    object: formatObjectKey(finding.object),
+    detail: composeShortHeadline(finding),
+    choices,
+    chosen: dispute.chosen,
+    remarks: listDisputeRemarks(finding),
+    isContested: true,
+    needsChoice: finding.severity === "error" && dispute.chosen === undefined && choices.length > 0,
+  };
+}
+
+function listDisputeRemarks({ dispute, advice }: ReviewedDispute["finding"]): readonly string[] {
+  const chosen = dispute.resolutions.find(({ intent }) => intent === dispute.chosen);
+  if (chosen !== undefined) return [...chosen.editTexts, ...describeCaveats(chosen)].map(capitalize);
+  const remarks = [...dispute.failures].map(([intent, reason]) => `"${labelIntent(intent)}" is not possible: ${reason}`);
+  const lead = dispute.resolutions.length === 0 ? advice : describeAuthor(dispute);
+  return lead === undefined ? remarks : [lead, ...remarks];
+}
+
+function toRemovalRow({ id, name, object, reason, cause, state, isSafeToRemove }: LocatedUnownedField): ReviewRow {
+  const row = { id, name, object, detail: reason, remarks: [], isContested: false, needsChoice: false };
+  if (state === "locked") return { ...row, choices: [], group: "Cannot be removed" };
+  const choices = [
+    { id: removeChoice, label: "Remove", title: `Remove ${name} from the file`, isRecommended: isSafeToRemove },
+    { id: keepChoice, label: "Keep", title: `Keep ${name} in the file`, isRecommended: false },
+  ];
+  return {
+    ...row,
+    choices,
+    chosen: state === "ticked" ? removeChoice : keepChoice,
+    group: reason === "" ? groupsByCause[cause] : undefined,
+  };
+}
+
+function sanitizeRow(row: ReviewRow): ReviewRow {
+  return {
+    ...row,
+    name: toSanitizedLine(row.name),
+    object: toSanitizedLine(row.object),
+    detail: toSanitizedLine(row.detail),
+    choices: row.choices.map((choice) => ({ ...choice, title: toSanitizedLine(choice.title) })),
+    remarks: row.remarks.map(toSanitizedLine),
+  };
+}
+
+function listConsequences({ preview, fields, problems }: UnownedFieldRemoval): readonly string[] {
+  const lines = [...summarizeEffects(preview?.effects ?? [])];
+  if (fields.some(({ state, lack }) => state === "ticked" && lack !== undefined)) lines.push(describeWhatNewClusterLacks(fields));
+  return [...lines, ...problems.slice(0, 1)];
+}
+
+export function explainEmptyReview(removal: UnownedFieldRemoval, hasFocus: boolean): ReviewProblem {
+  const choices = removal.choices?.map(({ unit, name, description }) => ({
+    unit,
+    name: toSanitizedLine(name),
+    description: toSanitizedLine(description),
+  }));
+  return { problem: toSanitizedLine(describeWhyEmpty(removal, hasFocus)), ...(choices && { choices }) };
+}
+
+function describeWhyEmpty({ fields, problems: [problem], unitName }: UnownedFieldRemoval, hasFocus: boolean): string {
+  if (problem !== undefined) return problem;
+  if (hasFocus) return "This field is no longer contested";
+  if (fields.length === 0)
+    return `Nothing to remove: no field ${unitName === undefined ? "here" : `of ${unitName}`} belongs only to another manager`;
+  return `Cannot remove ${formatList(fields.map(({ name, reason }) => `${name} (${reason})`))}`;
+}

@@ -1,0 +1,33 @@
+/** What a review leaves to the user once its files are saved: its commands, and then the apply. */
+
+import { capitalize, toSanitizedLine } from "../../../shared/ownership/words.ts";
+import type { ReviewStep } from "../../../shared/protocol/review.ts";
+import { describeOptionStep } from "../../unit/queries/public.ts";
+import type { UnownedFieldRemoval } from "../../unit/types/public.ts";
+
+interface CommandLines {
+  readonly line: string;
+  readonly undoLine?: string | undefined;
+}
+
+/** `lines` are those of the removal's commands, in their order. Empty if the files only need to be applied as usual. */
+export function listReviewSteps(
+  { preview, applyLine, verdict }: UnownedFieldRemoval,
+  lines: readonly CommandLines[] = [],
+): readonly ReviewStep[] {
+  const { commands = [], options = [] } = preview ?? {};
+  const steps = commands.map(({ purpose, lacksContext }, index): ReviewStep => {
+    const text = `Run the command to ${purpose}${lacksContext ? ", against its cluster" : ""}`;
+    return { kind: "command", text, line: lines[index]?.line };
+  });
+  if (options.length > 0) {
+    const text = capitalize(options.map(describeOptionStep).join(", and "));
+    const addition = options.map((option) => option.arguments.join(" ") || option.text).join(" ");
+    steps.push(applyLine === undefined ? { kind: "option", text, line: addition } : { kind: "command", text, line: applyLine });
+  } else if (commands.length > 0 && verdict?.outcome !== "fails") {
+    steps.push({ kind: "instruction", text: "Apply as usual" });
+  }
+  for (const { undoLine } of lines)
+    if (undoLine !== undefined) steps.push({ kind: "undo", text: "To undo the command before the apply", line: undoLine });
+  return steps.map((step) => ({ ...step, text: toSanitizedLine(step.text) }));
+}

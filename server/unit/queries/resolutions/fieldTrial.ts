@@ -1,0 +1,37 @@
+/** Tries the resolutions of one field of an open file, for its lens, its hover and its quick fixes. */
+
+import type { ContestedField } from "../../../../shared/intents.ts";
+import type { ReviewFocus } from "../../../../shared/protocol/review.ts";
+import type { Dispute } from "../../../checks/resolutions/public.ts";
+import { hasSameElements } from "../../../io/caching/graph.ts";
+import type { OpenFile } from "../../openFiles/openFile.ts";
+import type { DisputeReport } from "../../types/resolutions.ts";
+import type { QueryContext } from "../context.ts";
+import { findFieldDispute } from "./fieldDispute.ts";
+import { type ResolvedDispute, resolveDispute } from "./resolveDispute.ts";
+
+export interface TriedField extends ContestedField, Pick<DisputeReport, "resolutions"> {}
+
+/** Editors ask for quick fixes whenever the cursor moves. A trial holds while the texts that it edits are the same. */
+const trialsByDispute = new WeakMap<Dispute, { readonly inputs: readonly unknown[]; readonly result: Promise<ResolvedDispute> }>();
+
+/** Undefined if the field is no longer contested, or while its files are half typed or have changed during the trial. */
+export async function tryField(context: QueryContext, file: OpenFile, focus: ReviewFocus): Promise<TriedField | undefined> {
+  const { version } = file;
+  const found = findFieldDispute(context, file, focus);
+  if (found === undefined) return undefined;
+  const { target, objects } = found;
+  const { scope, located } = target.object;
+  const { build } = scope;
+  if (located.yamlDocument.lastValidParse != null) return undefined;
+  if (build !== undefined && (build.rendering.hasPendingEdits || context.builds.isStaleBuildKeptWhileTyping(build.file))) return undefined;
+  const inputs = [file.text, build?.rendering, scope.file.deployers];
+  const known = trialsByDispute.get(target.dispute);
+  const result =
+    known !== undefined && hasSameElements(known.inputs, inputs)
+      ? known.result
+      : resolveDispute(objects, target, { tries: "all", choose: () => undefined });
+  trialsByDispute.set(target.dispute, { inputs, result });
+  const { contested, dispute } = (await result).finding;
+  return contested === undefined || file.version !== version ? undefined : { ...contested, resolutions: dispute.resolutions };
+}

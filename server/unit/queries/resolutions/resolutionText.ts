@@ -1,0 +1,64 @@
+/** The words for a tried resolution, which the command line and the editor's review share. */
+
+import { pathsOverlap } from "../../../../shared/fieldpath/pathElement.ts";
+import { labelIntent } from "../../../../shared/intents.ts";
+import type { ChangedBy } from "../../../../shared/ownership/authorship.ts";
+import { formatObjectKey } from "../../../../shared/ownership/words.ts";
+import { type Consequence, type NextApply, type OptionText, summarizeConsequences } from "../../../checks/resolutions/public.ts";
+import type { ObjectFinding, PlanFinding } from "../../types/findings.ts";
+import type { DisputeReport, ObjectEffects, Resolution } from "../../types/resolutions.ts";
+
+/** Such as "Keep mine: apply once with --force-conflicts". */
+export function composeResolutionTitle({ intent, editTexts, commands, options }: Resolution): string {
+  const steps = [...editTexts, ...commands.map(({ purpose }) => `run a command to ${purpose}`), ...options.map(describeOptionStep)];
+  return `${labelIntent(intent)}: ${steps.join(", then ") || "apply as it is"}`;
+}
+
+export function describeOptionStep({ text, isPermanent }: OptionText): string {
+  return isPermanent ? `apply with ${text} from now on` : `apply once with ${text}`;
+}
+
+const authorTexts: Readonly<Record<ChangedBy, string>> = {
+  me: "You changed it",
+  them: "They changed it",
+  "both-apart": "You and they changed different parts",
+  "both-same": "You and they changed the same value",
+  unknown: "Who changed it is not known",
+};
+
+/** Undefined for a dispute that is not about one value. */
+export function describeAuthor({ kind, changedBy, evidence }: DisputeReport): string | undefined {
+  if (kind !== "conflict" && kind !== "overwrite") return undefined;
+  return `${authorTexts[changedBy]}${evidence === undefined ? "" : `, by ${evidence}`}`;
+}
+
+const remarksByNextApply: Readonly<Record<NextApply, string | undefined>> = {
+  holds: undefined,
+  contestedIfRewritten: "comes up again if they write another value",
+  contested: "comes up again at their next write",
+};
+
+/** What a resolution does to its own field, or with a command to its object, and what it destroys anywhere. The rest depends on the other choices, and is shown with them. */
+export function listRemarks(finding: ObjectFinding<PlanFinding>, resolution: Resolution): readonly string[] {
+  const { commands, effects } = resolution;
+  const paths = finding.fields ?? [finding.path];
+  const texts = effects.flatMap(({ object, consequences }) => {
+    const isOwnObject = object.kind === finding.object.kind && object.name === finding.object.name;
+    const isShown = ({ path, category, isDestructive }: Consequence): boolean =>
+      isDestructive === true ||
+      (isOwnObject &&
+        (commands.length > 0 ? category !== "bookkeeping" : category !== "restart" && paths.some((own) => pathsOverlap(own, path))));
+    return consequences.filter(isShown).map(({ text }) => (isOwnObject ? text : `${text} (${formatObjectKey(object)})`));
+  });
+  return [...texts, ...describeCaveats(resolution)];
+}
+
+/** What follows from a resolution after its apply. */
+export function describeCaveats({ nextApply, laterEdit }: Resolution): readonly string[] {
+  const remarks = [remarksByNextApply[nextApply], laterEdit === "ignored" ? "your later edits of it are not applied" : undefined];
+  return remarks.filter((remark) => remark !== undefined);
+}
+
+export function summarizeEffects(effects: readonly ObjectEffects[]): readonly string[] {
+  return summarizeConsequences(effects.map(({ object, consequences }) => ({ objectName: formatObjectKey(object), consequences })));
+}

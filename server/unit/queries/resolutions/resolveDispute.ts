@@ -1,0 +1,155 @@
+/**
+ * Tries the resolutions of one dispute.
+ * Invariants: a resolution that fails its trial is not listed, and the advice no longer states it. One that destroys another manager's
+ * data, or whose edit changes more than its field, is not recommended.
+ */
+
+import { printJson } from "../../../../shared/fieldpath/json.ts";
+import { isCollection } from "../../../../shared/fieldpath/value.ts";
+import { type Intent, intents } from "../../../../shared/intents.ts";
+import { rewordFinding } from "../../../../shared/ownership/finding.ts";
+import { formatLiveAndFileValues } from "../../../../shared/ownership/text/changeText.ts";
+import { formatFieldPaths } from "../../../../shared/ownership/text/groupByAncestor.ts";
+import { findUnknownInputAffecting } from "../../../../shared/ownership/unknownInputs.ts";
+import type { AdvisedIntents, Dispute, SimulationFailure } from "../../../checks/resolutions/public.ts";
+import {
+  adviseOnDispute,
+  describeContestedField,
+  listProposals,
+  orderIntents,
+  selectAdvisedIntents,
+} from "../../../checks/resolutions/public.ts";
+import { isInjectedValue } from "../../../checks/rules/public.ts";
+import { findAdviceContext } from "../../builds/sourceLocations.ts";
+import type { ObjectFinding, PlanFinding } from "../../types/findings.ts";
+import type { DisputeReport, Resolution, ResolutionRequest } from "../../types/resolutions.ts";
+import type { Steps, Trial, TriedChoice } from "./trial.ts";
+import { tryChoices } from "./trial.ts";
+import type { UnitDispute, UnitObject } from "./unitObjects.ts";
+
+interface PassedProposal {
+  readonly choice: TriedChoice;
+  readonly trial: Trial;
+}
+
+export interface ResolvedDispute {
+  readonly target: UnitDispute;
+  /** The finding with the report of its dispute. Its advice and offers follow the trials. */
+  readonly finding: ObjectFinding<PlanFinding> & { readonly dispute: DisputeReport };
+  readonly choice: TriedChoice | undefined;
+}
+
+/** The resolutions build on the `earlier` steps. */
+export async function resolveDispute(
+  objects: readonly UnitObject[],
+  target: UnitDispute,
+  request: ResolutionRequest,
+  earlier?: Steps,
+): Promise<ResolvedDispute> {
+  const { dispute, finding } = target;
+  const passed = new Map<Intent, PassedProposal>();
+  const failures = new Map<Intent, string>();
+  const isOpenToTrial = (intent: Intent): boolean =>
+    !passed.has(intent) && !failures.has(intent) && listProposals(dispute, intent).length > 0;
+  const wanted = request.choose(finding);
+  const listRisky = (): readonly Intent[] => [...passed].flatMap(([intent, result]) => (isSafeToRecommend(result) ? [] : intent));
+  const advise = (): AdvisedIntents => selectAdvisedIntents(dispute, { failures, risky: listRisky() });
+  const listNeededIntents = (): readonly Intent[] =>
+    request.tries === "all" ? intents : [...advise().intents, ...intents.filter((intent) => intent === wanted)];
+  // A failure may change what is advised, so the needed intents are listed again after each trial.
+  for (let intent = listNeededIntents().find(isOpenToTrial); intent !== undefined; intent = listNeededIntents().find(isOpenToTrial)) {
+    const result = await tryIntent(objects, target, intent, earlier);
+    if ("failure" in result) failures.set(intent, result.failure);
+    else passed.set(intent, result);
+  }
+  const { recommended } = advise();
+  const chosen = wanted === "recommended" ? recommended : wanted;
+  const resolutions = [...new Set([recommended, ...orderIntents(dispute)])].flatMap((intent) => {
+    const result = intent && passed.get(intent);
+    return result === undefined ? [] : toResolution(objects, result, intent === recommended);
+  });
+  const choice = chosen && passed.get(chosen)?.choice;
+  const report: DisputeReport = { ...describeDispute(dispute), resolutions, failures, chosen: choice?.proposal.intent };
+  const contested = describeContestedField(dispute, recommended, failures);
+  const offers = contested?.offers.map((offer) => {
+    const result = passed.get(offer.intent);
+    return result === undefined ? offer : { ...offer, needsReview: needsReview(result) };
+  });
+  const advised = adviseAgain(target, passed, { failures, risky: listRisky() });
+  return { target, finding: { ...advised, dispute: report, contested: contested && offers && { ...contested, offers } }, choice };
+}
+
+/** Whether a resolution does more than to edit the files for its field. */
+function needsReview({ choice, trial: { preview } }: PassedProposal): boolean {
+  if (preview.files.length === 0 || preview.commands.length + preview.options.length > 0) return true;
+  if (choice.hasSideEffects || choice.hasDrawback || choice.proposal.resetsOnce) return true;
+  return preview.effects.some(({ consequences }) => consequences.some(({ isDestructive }) => isDestructive));
+}
+
+/** Tries an intent's proposals until one passes. */
+async function tryIntent(
+  objects: readonly UnitObject[],
+  target: UnitDispute,
+  intent: Intent,
+  earlier: Steps | undefined,
+): Promise<PassedProposal | SimulationFailure> {
+  let firstFailure: SimulationFailure | undefined;
+  for (const proposal of listProposals(target.dispute, intent)) {
+    const trial = await tryChoices(objects, [{ ...target, proposal }], false, earlier);
+    if ("failure" in trial) firstFailure ??= trial;
+    else if (trial.choices[0] !== undefined) return { choice: trial.choices[0], trial };
+  }
+  return firstFailure ?? { failure: "the result of the apply is not known" };
+}
+
+function isSafeToRecommend(result: PassedProposal): boolean {
+  if (result.trial.destroysOthersData || result.choice.hasSideEffects) return false;
+  // The evidence shows that the old deployer is gone, and not that what it left is unwanted.
+  const consequences =
+    result.choice.proposal.intent === "take-over" ? result.trial.preview.effects.flatMap((effect) => effect.consequences) : [];
+  return !consequences.some(({ category, change }) => change?.after === undefined && ["data", "permissions", "traffic"].includes(category));
+}
+
+function toResolution(objects: readonly UnitObject[], { choice, trial }: PassedProposal, isRecommended: boolean): Resolution {
+  const { proposal, dispute, nextApply, laterEdit } = choice;
+  const conflictCount = objects.reduce((sum, { planned }) => sum + (planned.extent?.conflicts ?? 0), 0);
+  const otherConflicts = Math.max(0, conflictCount - Number(dispute.kind === "conflict"));
+  return { ...trial.preview, intent: proposal.intent, isRecommended, nextApply, laterEdit, otherConflicts };
+}
+
+function describeDispute({
+  snapshot,
+  kind,
+  field,
+  leftovers,
+  authorship,
+  habit,
+}: Dispute): Omit<DisputeReport, "resolutions" | "failures" | "chosen"> {
+  const { path, live = null, sent = null, managers } = field;
+  const showsValues =
+    (kind === "conflict" || kind === "overwrite") && !isCollection(live) && !isCollection(sent) && !isInjectedValue(snapshot, field);
+  const name = formatFieldPaths(kind === "extra" ? leftovers : [field]);
+  // A controller's value moves all the time, and a random one with each rendering.
+  const stableValues = [habit === "rewrites" ? null : live, findUnknownInputAffecting(snapshot, path) === undefined ? sent : null];
+  return {
+    kind,
+    changedBy: authorship.changedBy,
+    evidence: authorship.evidence,
+    subject: showsValues ? `${name} (${formatLiveAndFileValues(field.live, field.sent)})` : name,
+    fingerprint: printJson([...stableValues, ...leftovers.map((leftover) => leftover.live), ...managers.map(({ manager }) => manager)]),
+  };
+}
+
+/** Prints the advice again if the trials have taught more than the proposals knew: that one fails or is risky, or which edit of a chart works. */
+function adviseAgain(
+  { object, dispute, finding }: UnitDispute,
+  passed: ReadonlyMap<Intent, PassedProposal>,
+  { failures, risky }: { readonly failures: ReadonlyMap<Intent, string>; readonly risky: readonly Intent[] },
+): ObjectFinding<PlanFinding> {
+  const { build } = object.scope;
+  const leaving = build?.release === undefined ? undefined : passed.get("leave")?.choice.instruction;
+  if (!finding.isFromResolutions || (failures.size === 0 && risky.length === 0 && leaving === undefined)) return finding;
+  const context = build && findAdviceContext(build, build.file.parts.indexOf(object.located.yamlDocument), dispute.snapshot, finding);
+  const allFailures = new Map([...failures, ...[...(context?.failures ?? [])].filter(([intent]) => !passed.has(intent))]);
+  return rewordFinding(finding, adviseOnDispute(dispute, { ...context, leaving, failures: allFailures, risky }));
+}

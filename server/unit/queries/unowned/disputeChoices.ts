@@ -1,0 +1,72 @@
+/**
+ * Decides which disputes the removal of unowned fields covers, and which resolution each of them gets.
+ * Invariant: in a review, only a recommended resolution is chosen for the user.
+ */
+
+import { isCollection } from "../../../../shared/fieldpath/value.ts";
+import { type Intent, intents } from "../../../../shared/intents.ts";
+import { identifyDispute, listProposals, onlyAddsTo, selectAdvisedIntents } from "../../../checks/resolutions/public.ts";
+import type { LocatedUnownedField, ReviewRequest } from "../../types/unowned.ts";
+import { type ResolvedDispute, resolveDispute } from "../resolutions/resolveDispute.ts";
+import type { Steps } from "../resolutions/trial.ts";
+import { listDisputes, type UnitDispute, type UnitObject } from "../resolutions/unitObjects.ts";
+import type { LineRemovalOptions } from "./lineRemovals.ts";
+
+/** Each dispute costs several simulations, and in a rendered unit a rendering. With more, the unowned fields are only removed. */
+export const maxDisputes = 100;
+
+/** A review has every dispute that bears on the apply, since force takes the conflicts of all its objects. */
+export function selectDisputes(unitObjects: readonly UnitObject[], options: LineRemovalOptions): readonly UnitDispute[] {
+  const { review } = options;
+  return unitObjects.flatMap(listDisputes).filter((target) => {
+    const { dispute, finding } = target;
+    if (review === undefined) return isInScope(target, options) && (dispute.kind === "conflict" || dispute.kind === "overwrite");
+    if (finding.severity === "error" || dispute.kind === "conflict" || identifyDispute(dispute) === review.focus?.field) return true;
+    return isInScope(target, options) && (finding.severity === "warning" || dispute.kind === "overwrite");
+  });
+}
+
+function isInScope({ object: { located } }: UnitDispute, { objects }: LineRemovalOptions): boolean {
+  return objects?.some(({ summary }) => summary.id === located.summary.id) ?? true;
+}
+
+/** `row` is the dispute's field among the unowned ones, if it is one. */
+export async function chooseResolution(
+  unitObjects: readonly UnitObject[],
+  target: UnitDispute,
+  row: LocatedUnownedField | undefined,
+  earlier: Steps,
+  options: LineRemovalOptions,
+): Promise<ResolvedDispute> {
+  const { review, skipsCommands } = options;
+  if (review !== undefined)
+    return resolveDispute(unitObjects, target, { tries: "all", choose: () => readChoice(review, target, options) }, earlier);
+  const wanted = chooseWithoutReview(target, row);
+  const resolved = await resolveDispute(unitObjects, target, { tries: "needed", choose: () => wanted }, earlier);
+  const { choice, finding } = resolved;
+  const resolution = finding.dispute.resolutions.find(({ intent }) => intent === wanted);
+  const isPinned = wanted === "take-theirs" && resolution?.nextApply === "contested";
+  const lacksCommand = skipsCommands === true && choice?.proposal.liveChange !== undefined;
+  if (!(choice?.hasSideEffects || choice?.hasDrawback || isPinned || lacksCommand)) return resolved;
+  return { target, choice: undefined, finding: { ...finding, dispute: { ...finding.dispute, chosen: undefined } } };
+}
+
+function readChoice({ choices }: ReviewRequest, target: UnitDispute, options: LineRemovalOptions): Intent | "recommended" | undefined {
+  const choice = choices.get(identifyDispute(target.dispute));
+  if (choice !== undefined) return intents.find((intent) => intent === choice);
+  return isInScope(target, options) ? "recommended" : undefined;
+}
+
+/** Running the command is the user's choice to leave others' fields to them, and to keep their items in the file's lists. */
+function chooseWithoutReview({ dispute }: UnitDispute, row: LocatedUnownedField | undefined): Intent | undefined {
+  if (row?.isSafeToRemove) return "leave";
+  const { kind, field, authorship, habit } = dispute;
+  if (kind !== "conflict") return undefined;
+  const { recommended } = selectAdvisedIntents(dispute);
+  if (recommended === "merge" || recommended === "take-theirs") return recommended;
+  if (authorship.changedBy !== "unknown" || authorship.hasOwnEdit || habit === "hand") return undefined;
+  return (["merge", "take-theirs"] as const).find((intent) => {
+    const value = listProposals(dispute, intent)[0]?.writes?.[0]?.value;
+    return isCollection(value) && onlyAddsTo(field.sent, value);
+  });
+}

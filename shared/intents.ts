@@ -1,0 +1,39 @@
+/** What a user can want for a field that is contested with another manager, in the words that every surface uses. */
+
+export const intents = ["keep-mine", "take-theirs", "merge", "leave", "take-over"] as const;
+
+export type Intent = (typeof intents)[number];
+
+const labelsByIntent: Readonly<Record<Intent, string>> = {
+  "keep-mine": "Keep mine",
+  "take-theirs": "Take theirs",
+  merge: "Merge",
+  leave: "Leave it to them",
+  "take-over": "Take over",
+};
+
+export function labelIntent(intent: Intent): string {
+  return labelsByIntent[intent];
+}
+
+/** The resolutions that the editor offers for a field. */
+export interface ContestedField {
+  /** Identifies the field within one apply, across edits of its files. */
+  readonly id: string;
+  /** The recommended one first. */
+  readonly offers: readonly Offer[];
+}
+
+export interface Offer {
+  readonly intent: Intent;
+  /** The intent's label and its step, without flags: "Take theirs: set replicas to 5". */
+  readonly title: string;
+  readonly isRecommended: boolean;
+  /** False if it only edits files, and can be carried out with one click. */
+  readonly needsReview: boolean;
+}
+
+/** The text of a lens or a link. The ellipsis says that a click opens the review. */
+export function formatOfferLabel(offer: Offer, text: string = labelIntent(offer.intent)): string {
+  return `${text}${offer.needsReview ? "…" : ""}${offer.isRecommended ? " (recommended)" : ""}`;
+}

@@ -1,0 +1,148 @@
+/** Messages for resolving a contested field, and for the review that "Remove Fields I Don't Own", Preview Apply and a take-over share. */
+
+import type { Intent } from "../intents.ts";
+import type { RequestType, TextPosition, TextRange } from "../messages.ts";
+
+/** The command that opens the review. Its optional argument is a `ReviewScope`; the default is the active file. */
+export const reviewCommand = "fieldOwnership.removeUnownedFields";
+
+export interface ReviewScope {
+  readonly uri: string;
+  /** A position in the object to fix; absent for all objects of the file, or of the overlay or release that it belongs to. */
+  readonly position?: TextPosition;
+  /** The id of the unit to fix, if the file belongs to several. */
+  readonly unit?: string;
+  readonly focus?: ReviewFocus;
+  /** What the user has chosen, by the id of a row. The other rows start with their recommendation. */
+  readonly choices?: Readonly<Record<string, string>>;
+}
+
+/** A contested field, as a finding names it. */
+export interface ReviewFocus {
+  readonly unitName?: string | undefined;
+  /** The id of the `ContestedField`, which is also that of its row. */
+  readonly field: string;
+}
+
+/** The choices of a field that nobody contests. Those of the others are intents. */
+export const removeChoice = "remove";
+export const keepChoice = "keep";
+/** Takes a row's choice back. */
+export const noChoice = "none";
+
+export const reviewRequest: RequestType<ReviewScope, Review | ReviewProblem> = "fieldOwnership/review";
+
+/** An answer with `choices` is a question: the request is sent again with the chosen `unit`. */
+export interface ReviewProblem {
+  readonly problem: string;
+  readonly choices?: readonly UnitChoice[];
+}
+
+/** One of several units of a file that have something to fix. */
+export interface UnitChoice {
+  readonly unit: string;
+  readonly name: string;
+  /** Such as "replicas and tolerations". */
+  readonly description: string;
+}
+
+export interface Review {
+  readonly title: string;
+  /** The id of the unit, to be sent with further requests. */
+  readonly unit: string;
+  readonly unitName?: string | undefined;
+  readonly verdict: VerdictAfterEdits;
+  readonly rows: readonly ReviewRow[];
+  /** What the apply changes in the cluster after the steps, gravest first. */
+  readonly consequences: readonly string[];
+  readonly files: readonly EditedFile[];
+  /** The open files that the verdict rests on. An apply reads them from the disk. */
+  readonly sourceUris: readonly string[];
+  /** What is left to the user once the files are saved. */
+  readonly steps: readonly ReviewStep[];
+  /** Differs between two answers if the files or the live objects have changed in a way that bears on the review. */
+  readonly fingerprint: string;
+}
+
+/** What the next apply does once the steps are carried out. */
+export interface VerdictAfterEdits {
+  readonly outcome: "succeeds" | "losesData" | "fails" | "notChecked";
+  /** A sentence without a final period. */
+  readonly text: string;
+}
+
+export interface ReviewRow {
+  readonly id: string;
+  readonly name: string;
+  /** The object's display name, such as "Deployment shop/web". */
+  readonly object: string;
+  /** Who else sets the field, and to what. */
+  readonly detail: string;
+  readonly choices: readonly ReviewChoice[];
+  readonly chosen?: string | undefined;
+  /** What the chosen resolution does. Without one: who changed the field, or why there is no choice. */
+  readonly remarks: readonly string[];
+  readonly isContested: boolean;
+  /** Whether the apply fails until the field has a choice. */
+  readonly needsChoice: boolean;
+  /** The heading under which rows that need no attention are folded. */
+  readonly group?: string | undefined;
+}
+
+export interface ReviewChoice {
+  readonly id: string;
+  readonly label: string;
+  /** The label with its step. */
+  readonly title: string;
+  readonly isRecommended: boolean;
+}
+
+export interface EditedFile {
+  readonly uri: string;
+  /** The text that the edits apply to. */
+  readonly text: string;
+  readonly edits: readonly { readonly range: TextRange; readonly newText: string }[];
+}
+
+export interface ReviewStep {
+  /** `command`: a whole line for the terminal. `option`: an addition to the user's own apply. `undo`: a line that is only for a change of mind. */
+  readonly kind: "command" | "option" | "undo" | "instruction";
+  readonly text: string;
+  /** What to copy. A patch has its line only once the review is accepted, since its file is written then. */
+  readonly line?: string | undefined;
+}
+
+/** Accepts a review: writes the patch files of its commands, and answers with their lines. The client makes the edits. */
+export const acceptReviewRequest: RequestType<AcceptReviewParams, Review | ReviewProblem> = "fieldOwnership/acceptReview";
+
+export interface AcceptReviewParams extends ReviewScope {
+  /** That of the review which the user has seen. If the answer has another one, nothing was written. */
+  readonly fingerprint: string;
+}
+
+export interface FieldParams extends ReviewFocus {
+  readonly uri: string;
+}
+
+/** The command of a resolution in a lens or a hover. Takes `ResolveFieldParams`. */
+export const resolveFieldCommand = "fieldOwnership.resolveField";
+
+export interface ResolveFieldParams extends FieldParams {
+  readonly intent: Intent;
+}
+
+/** Tries a resolution, and answers with its edits. Null if it needs a review, which also says why one is not possible. */
+export const resolveFieldRequest: RequestType<ResolveFieldParams, readonly EditedFile[] | null> = "fieldOwnership/resolveField";
+
+/** The command that compares mine with theirs. Takes `FieldParams`. */
+export const compareFieldCommand = "fieldOwnership.compareField";
+
+export const compareFieldRequest: RequestType<FieldParams, FieldComparison | null> = "fieldOwnership/compareField";
+
+export interface FieldComparison {
+  readonly title: string;
+  readonly diffs: readonly { readonly id: string; readonly title: string; readonly before: string; readonly after: string }[];
+}
+
+/** The command that follows a quick fix which edits or creates other files. Takes the URIs of all its files. */
+export const saveEditedCommand = "fieldOwnership.saveEdited";

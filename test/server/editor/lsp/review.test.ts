@@ -1,0 +1,160 @@
+/** A contested field on every surface, and the review from its first answer to the command that is copied. */
+import { existsSync, readFileSync } from "node:fs";
+import path from "node:path";
+import { fileURLToPath } from "node:url";
+import { expect, test } from "vitest";
+import { CodeLensRequest, type Command } from "vscode-languageserver";
+import { acceptReviewRequest, compareFieldRequest, type Review } from "../../../../shared/protocol/review.ts";
+import { applyFileEdits, chooseInReview, clickResolution, listRows, requestReview } from "../../../support/review.ts";
+import { liveObject, manifest } from "../../../support/shop.ts";
+import { plainFiles, startWorkspace, type TestWorkspace } from "../../../support/workspace.ts";
+
+const replicas = { line: 6, character: 3 };
+const config = { ".field-ownership.yaml": "paths:\n- {path: web.yaml, manager: team-cd}\n" };
+
+const printLive = (manager: string, name = "web"): string =>
+  JSON.stringify(liveObject(name)).replace("kube-controller-manager", manager).replace('"subresource":"scale",', "");
+
+async function listLensCommands({ editor }: TestWorkspace, uri: string, line = replicas.line): Promise<readonly Command[]> {
+  const lenses = (await editor.connection.sendRequest(CodeLensRequest.type, { textDocument: { uri } })) ?? [];
+  return lenses.flatMap(({ range, command }) => (range.start.line === line && command ? command : []));
+}
+
+async function openContested(files: Readonly<Record<string, string>>) {
+  const workspace = await startWorkspace(files);
+  const { editor } = workspace;
+  const uri = await workspace.open("web.yaml");
+  const diagnostics = await editor.until(
+    () => editor.diagnostics(uri),
+    (found) => found.some(({ severity }) => severity === 1),
+  );
+  return { ...workspace, workspace, uri, diagnostics };
+}
+
+test("the squiggle, the lens, the hover and the quick fixes have the same resolutions in the same order", async () => {
+  const { workspace, editor, uri, diagnostics } = await openContested(plainFiles);
+  expect(diagnostics.map(({ message }) => message)).toEqual([
+    "Apply will fail: the autoscaler sets replicas (live 5, file 3). Recommended: leave it to them",
+  ]);
+  const labels = ["Leave it to them (recommended)", "Take theirs", "Keep mine…", "Compare"];
+  const lenses = await listLensCommands(workspace, uri);
+  expect(lenses.map(({ title }) => title)).toEqual(labels);
+  const hover = JSON.stringify(await editor.hover(uri, replicas)).replaceAll("\\", "");
+  expect([...hover.matchAll(/\[([^\]]*)\]\(command:/g)].map(([, label]) => label).slice(0, 4)).toEqual(labels);
+  const fixes = await editor.fixes(uri, { start: replicas, end: replicas }, diagnostics);
+  expect(fixes.map(({ title }) => title)).toEqual([
+    "Leave it to them: remove replicas from the file (recommended)",
+    "Take theirs: set replicas to 5, for now",
+    "Keep mine: overwrite replicas with 3, for now…",
+    "Remove fields I don't own…",
+  ]);
+  expect(fixes.slice(0, 3).map(({ command }) => command?.arguments)).toEqual(lenses.slice(0, 3).map((lens) => lens.arguments));
+  expect((await clickResolution(editor, fixes[0]))?.map(applyFileEdits)).toEqual([manifest.replace("  replicas: 3\n", "")]);
+  expect(await clickResolution(editor, fixes[2])).toBeNull();
+});
+
+test("a resolution that fails its simulation leaves the lens once typing pauses", async () => {
+  const anchored = manifest.replace("  replicas: 3\n", "  replicas: &count 3\n  minReadySeconds: *count\n");
+  const { workspace, editor, uri } = await openContested({ ...plainFiles, "web.yaml": anchored });
+  const lenses = await editor.until(
+    () => listLensCommands(workspace, uri),
+    (commands) => !commands.some(({ title }) => title.startsWith("Leave")),
+  );
+  expect(lenses.map(({ title }) => title)).toEqual(["Keep mine…", "Compare"]);
+  expect((await editor.diagnostics(uri))[0]?.message).toMatch(/\. Possible: keep mine$/);
+});
+
+test("an edit by hand starts without a choice, and force waits until every conflict of the file has one", async () => {
+  const { editor, uri, diagnostics } = await openContested({
+    "web.yaml": `${manifest}---\n${manifest.replace("name: web\n", "name: api\n")}`,
+    "live/web.json": printLive("kubectl-edit"),
+    "live/api.json": printLive("kubectl-edit", "api"),
+  });
+  expect(diagnostics[0]?.message).toMatch(/\. Choose: keep mine, take theirs or leave it to them$/);
+  const { rows, files } = await requestReview(editor, { uri });
+  expect(rows.map(({ chosen, needsChoice }) => [chosen, needsChoice])).toEqual([
+    [undefined, true],
+    [undefined, true],
+  ]);
+  expect(files).toEqual([]);
+  const [web = "", api = ""] = rows.map(({ id }) => id);
+  const halfChosen = await requestReview(editor, { uri, focus: { field: web }, choices: { [web]: "keep-mine" } });
+  expect(halfChosen).toMatchObject({ verdict: { outcome: "fails" }, steps: [] });
+  const chosen = await requestReview(editor, { uri, choices: { [web]: "keep-mine", [api]: "take-theirs" } });
+  expect(chosen).toMatchObject({
+    verdict: { outcome: "succeeds" },
+    consequences: expect.arrayContaining(["Traffic: changes replicas from 5 to 3 (Deployment shop/web)"]),
+    steps: [{ line: "--force-conflicts" }],
+  });
+});
+
+test("a take-over ends in a short command, whose patch and undo are written only when the review is accepted", async () => {
+  const { editor, uri, request } = await openContested({ ...plainFiles, ...config, "live/web.json": printLive("Terraform") });
+  const shown = await chooseInReview(editor, { uri }, { replicas: "take-over" });
+  expect(shown.verdict).toEqual({ outcome: "succeeds", text: "After these steps, the apply will succeed" });
+  const patchFolder = path.join(path.dirname(fileURLToPath(uri)), "ownership-patches");
+  const accept = async (fingerprint: string) =>
+    (await request(acceptReviewRequest, { uri, choices: { [shown.rows[0]?.id ?? ""]: "take-over" }, fingerprint })) as Review;
+  expect((await accept("outdated")).steps[0]?.line).toBeUndefined();
+  expect(existsSync(patchFolder)).toBe(false);
+
+  const { steps } = await accept(shown.fingerprint);
+  expect(steps.map(({ kind }) => kind)).toEqual(["command", "instruction", "undo"]);
+  const [, patchFile = ""] = /^kubectl patch .* --patch-file (\S+)$/.exec(steps[0]?.line ?? "") ?? [];
+  expect(path.dirname(path.normalize(patchFile))).toBe(patchFolder);
+  expect(readFileSync(patchFile, "utf8")).toContain("managedFields");
+});
+
+test("an edit after the review was shown changes its fingerprint", async () => {
+  const { editor, uri } = await openContested(plainFiles);
+  const shown = await requestReview(editor, { uri });
+  expect(listRows(shown)).toEqual(["replicas: [leave] take-theirs keep-mine"]);
+  expect((await requestReview(editor, { uri })).fingerprint).toBe(shown.fingerprint);
+  await editor.change(uri, manifest.replace("web:1", "web:2"));
+  expect((await requestReview(editor, { uri })).fingerprint).not.toBe(shown.fingerprint);
+});
+
+function printConfig(kind: string, value: string, more: object = {}): string {
+  return JSON.stringify(
+    { apiVersion: "v1", kind, metadata: { name: "web", namespace: "shop", ...more }, data: { level: value } },
+    undefined,
+    2,
+  );
+}
+
+/** kubectl has applied `base` client-side, and somebody has then edited the value. */
+async function compare(kind: string, values: Readonly<Record<"base" | "mine" | "theirs", string>>) {
+  const annotation = "kubectl.kubernetes.io/last-applied-configuration";
+  const entry = { operation: "Update", apiVersion: "v1", fieldsType: "FieldsV1" };
+  const managedFields = [
+    { ...entry, manager: "kubectl-client-side-apply", fieldsV1: { "f:metadata": { "f:annotations": { [`f:${annotation}`]: {} } } } },
+    { ...entry, manager: "kubectl-edit", fieldsV1: { "f:data": { "f:level": {} } } },
+  ];
+  const live = printConfig(kind, values.theirs, { uid: "1", managedFields, annotations: { [annotation]: printConfig(kind, values.base) } });
+  const workspace = await startWorkspace({ "web.yaml": printConfig(kind, values.mine), "live/web.json": live });
+  const uri = await workspace.open("web.yaml");
+  const lenses = await workspace.editor.until(
+    () => listLensCommands(workspace, uri, 8),
+    ({ length }) => length > 0,
+  );
+  const comparison = await workspace.request(compareFieldRequest, lenses.at(-1)?.arguments?.[0]);
+  return { comparison, lenses, review: await requestReview(workspace.editor, { uri }) };
+}
+
+test("Compare shows theirs against mine, and each against the base", async () => {
+  const { comparison } = await compare("ConfigMap", { base: "info", mine: "warn", theirs: "debug" });
+  const readValue = (text: string) => text.split("\n")[1];
+  expect(comparison?.diffs.map(({ title, before, after }) => [title, readValue(before), readValue(after)])).toEqual([
+    ["Theirs and mine", "data.level: debug", "data.level: warn"],
+    ["What they changed", "data.level: info", "data.level: debug"],
+    ["What you changed", "data.level: info", "data.level: warn"],
+  ]);
+});
+
+test("no value of a Secret is in the lens, the comparison or the review", async () => {
+  const values = { base: btoa("planted-base"), mine: btoa("planted-mine"), theirs: btoa("planted-theirs") };
+  const shown = await compare("Secret", values);
+  expect(shown.comparison?.diffs).toHaveLength(1);
+  expect(shown.review.rows).toHaveLength(1);
+  expect(JSON.stringify(shown)).not.toMatch(/planted|cGxhbnRl/);
+});
