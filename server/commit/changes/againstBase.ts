@@ -71,6 +71,8 @@ export function createBaseComparison(sides: Sides, changes: UnitChanges, findClu
   async function settleUnknowns(unit: ApplyUnit, prediction: PredictedUnit): Promise<PredictedUnit> {
     const unresolvedChange = changes.findUnresolvedChange(unit);
     if (unresolvedChange !== undefined) return withUnresolvedChange(prediction, unresolvedChange);
+    // The changed file may be the one that holds the unknown values.
+    if (unit.source.kind === "chart" && records.hasUnprovenChanges(unit)) return prediction;
     const plan = prediction.gaps.length === 0 ? prediction : markUntouchedGaps(prediction, sides, findClusterView?.(unit).own);
     const hasUnknowns = plan.gaps.some(({ cause }) => cause === "encrypted") || plan.objects.some(({ action }) => action === "notChecked");
     const own = hasUnknowns ? findClusterView?.(unit).own : undefined;

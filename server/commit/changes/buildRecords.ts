@@ -25,6 +25,8 @@ export interface BuildRecords {
   listReaders(changedFile: string): readonly ApplyUnit[];
   /** Whether a unit's builds may not show all that it reads. Undefined if it was not built. */
   mayReadMore(unit: ApplyUnit): boolean | undefined;
+  /** Whether a file changes that the unit may read, although its builds do not show it. */
+  hasUnprovenChanges(unit: ApplyUnit): boolean;
   /** Whether a unit is built from a tag or commit, which the changed files are no part of. */
   isPinned(unit: ApplyUnit): boolean;
   /** Whether the head's build of a unit gave no objects at all, because it was refused or has no source. */
@@ -39,6 +41,7 @@ export async function createBuildRecords(sides: Sides): Promise<BuildRecords> {
   const changedFilesByPath = groupByEachKey(revision.changedFiles, listPaths);
   const readersByFile = new Map<string, Set<ApplyUnit>>();
   const mayReadMoreById = new Map<string, boolean>();
+  const unprovenIds = new Set<string>();
   const pinnedIds = new Set<string>();
   const refusedIds = new Set<string>();
   const versionsById = new Map<string, Promise<ObjectVersions | undefined>>();
@@ -73,6 +76,7 @@ export async function createBuildRecords(sides: Sides): Promise<BuildRecords> {
       if (after.rendered?.rendering.refusal !== undefined) refusedIds.add(unit.id);
       recordReads(head, after, unit);
       if (before !== undefined) recordReads(base, before, unit);
+      if (unprovenChanges.length > 0) unprovenIds.add(unit.id);
       for (const file of unprovenChanges) getOrCompute(readersByFile, file, () => new Set()).add(unit);
       mayReadMoreById.set(unit.id, lacksFormer || mayReadMore(after) || (before !== undefined && mayReadMore(before)));
       if (lacksFormer) unbuiltFormersById.set(unit.id, former);
@@ -81,6 +85,7 @@ export async function createBuildRecords(sides: Sides): Promise<BuildRecords> {
     listPaths,
     listReaders: (file) => [...(readersByFile.get(file) ?? [])],
     mayReadMore: ({ id }) => mayReadMoreById.get(id),
+    hasUnprovenChanges: ({ id }) => unprovenIds.has(id),
     isPinned: ({ id }) => pinnedIds.has(id),
     lacksRendering: ({ id, source }) => source.kind === "unavailable" || refusedIds.has(id),
     findVersions: (unit) => getOrCompute(versionsById, unit.id, () => pairWithUnbuiltFormer(unit)),

@@ -7,6 +7,7 @@ import type { ApplyDeclaration } from "../../io/files/public.ts";
 import type { ApplyUnit } from "../../repository/deployers/public.ts";
 import type { BuiltUnit } from "../selection/unitTree.ts";
 import { createFileClosure, hasChangedInput, type LoadTexts, type Sides } from "./changedInputs.ts";
+import { isPartlyKnown } from "./compareBuilds.ts";
 import { createReachSearch, type OpenReader } from "./openReaders.ts";
 
 export interface InputSets {
@@ -21,10 +22,10 @@ export interface InputSets {
 /** Whether the real tool reads no other files of the repository than this build has. */
 export function hasCompleteInputs({ selection, rendered }: BuiltUnit): boolean {
   if (rendered === undefined) return selection.unit.source.kind === "files";
-  const { refusal, leftOut = [], objects } = rendered.rendering;
+  const { refusal, leftOut = [] } = rendered.rendering;
   if (refusal !== undefined || leftOut.some(({ code }) => code === "plugin")) return false;
   // An unknown value may be a values file whose name or content is a template.
-  return rendered.release === undefined || objects.every(({ unknownInputs = [] }) => unknownInputs.length === 0);
+  return rendered.release === undefined || !isPartlyKnown(rendered.rendering);
 }
 
 export async function openInputSets(sides: Sides, loadTexts: LoadTexts, documentation: ReadonlySet<string>): Promise<InputSets> {

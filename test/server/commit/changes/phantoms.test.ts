@@ -248,8 +248,9 @@ describe("an Application that a pipeline fills in", () => {
   test.each([false, true])("lists an edit of a values file that it may read (ignoreMissingValueFiles: %s)", async (ignores) => {
     const before = { ...chart, "argo/shop.yaml": printRelease("ENV", { ignoreMissingValueFiles: ignores }) };
     const { stdout } = await check(createHistory(before, { "envs/prod/values.yaml": "level: debug\n" }), "markdown");
-    expect(stdout).toMatch(/^### Apply plan: 1 not checked\n/);
+    expect(stdout).toMatch(/^### Apply plan: 1 unchanged, 3 not checked\n/);
     expect(stdout).toContain("envs/prod/values.yaml (changed)");
+    expect(stdout).toContain("are not read, and may change what the chart renders");
   });
 
   test("fails if its parent applies the variable as it is", async () => {
