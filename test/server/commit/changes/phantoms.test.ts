@@ -28,7 +28,8 @@ describe("a deployer object that is declared anew", () => {
   test("by an ApplicationSet finds what the Application of that name has deployed", async () => {
     const repository = createHistory(withApplication, toSet(shopApplication.spec));
     expect(await plan(repository)).toEqual(["create ApplicationSet all"]);
-    expect(await (await openEditor(repository)).viewWith("to create")).toContain("1 to create");
+    const view = await (await openEditor(repository)).viewWith("create argocd/all");
+    expect(view.match(/^ *create /gm)).toHaveLength(1);
   });
 
   test("in another cluster's folder creates its objects", async () => {
@@ -242,7 +243,7 @@ describe("an Application that a pipeline fills in", () => {
       "create ConfigMap a",
       `values from /envs/${toVariable("ENV")}/values.yaml are not read, and may change what the chart renders`,
     ]);
-    expect(await (await openEditor(repository)).viewWith("to create")).not.toContain("fail");
+    expect(await (await openEditor(repository)).viewWith("create argocd/shop")).not.toContain("fail");
   });
 
   test.each([false, true])("lists an edit of a values file that it may read (ignoreMissingValueFiles: %s)", async (ignores) => {
