@@ -46,7 +46,9 @@ describe("an Application that is declared twice", () => {
   });
 
   test("counts it once in the editor too", async () => {
-    expect(await (await openEditor(createHistory(twice, editSettings))).viewWith("to update")).not.toContain("2 to update");
+    // The view has a total only above many units.
+    const copies = Object.fromEntries([..."cdefg"].map((name) => [`argo/${name}.yaml`, shopApplication]));
+    expect(await (await openEditor(createHistory({ ...twice, ...copies }, editSettings))).viewWith("to update")).toContain("1 to update");
   });
 
   test.each([
