@@ -45,17 +45,23 @@ function toDisputeRow({ id, finding }: ReviewedDispute): ReviewRow {
     const label = labelIntent(intent);
     return { id: intent, label, title: contested?.offers.find((offer) => offer.intent === intent)?.title ?? label, isRecommended };
   });
+  const name = formatList(fields.map(formatShortFieldPath));
   return {
     id,
-    name: formatList(fields.map(formatShortFieldPath)),
+    name,
     object: formatObjectKey(finding.object),
-    detail: composeShortHeadline(finding),
+    detail: withoutLongName(composeShortHeadline(finding), name),
     choices,
     chosen: dispute.chosen,
-    remarks: listDisputeRemarks(finding),
+    remarks: listDisputeRemarks(finding).map((remark) => withoutLongName(remark, name)),
     isContested: true,
     needsChoice: finding.severity === "error" && dispute.chosen === undefined && choices.length > 0,
   };
+}
+
+/** The row's heading has the field's name, and a long path that is repeated hides the values. */
+function withoutLongName(text: string, name: string): string {
+  return /[.[]/.test(name) ? capitalize(` ${text} `.replace(` ${name} `, " it ").trim()) : text;
 }
 
 function listDisputeRemarks({ dispute, advice }: ReviewedDispute["finding"]): readonly string[] {

@@ -12,7 +12,7 @@ interface CommandLines {
 
 /** `lines` are those of the removal's commands, in their order. Empty if the files only need to be applied as usual. */
 export function listReviewSteps(
-  { preview, applyLine, verdict }: UnownedFieldRemoval,
+  { preview, applyLine, verdict, unitName }: UnownedFieldRemoval,
   lines: readonly CommandLines[] = [],
 ): readonly ReviewStep[] {
   const { commands = [], options = [] } = preview ?? {};
@@ -21,7 +21,9 @@ export function listReviewSteps(
     return { kind: "command", text, line: lines[index]?.line };
   });
   if (options.length > 0) {
-    const text = capitalize(options.map(describeOptionStep).join(", and "));
+    // An option that is added to the apply of a whole folder would also act on files that the review has not seen.
+    const scope = unitName === undefined && applyLine === undefined ? " (this file only)" : "";
+    const text = capitalize(options.map(describeOptionStep).join(", and ")) + scope;
     const addition = options.map((option) => option.arguments.join(" ") || option.text).join(" ");
     steps.push(applyLine === undefined ? { kind: "option", text, line: addition } : { kind: "command", text, line: applyLine });
   } else if (commands.length > 0 && verdict?.outcome !== "fails") {

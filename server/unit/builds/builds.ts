@@ -58,6 +58,8 @@ export interface UnitBuilds {
   onEdit(file: OpenFile): void;
   /** Like `OpenFileUnitQueries.appliedBy`, using the editor's texts. Returns `unfinished` while a line is half typed. */
   appliedBy(file: OpenFile, deployer: DeployerObject | undefined): Promise<RenderedUnit | "unfinished" | undefined>;
+  /** Renders the kustomization that lists a manifest without changing it. Undefined if there is none, or if it does not render. */
+  renderListing(file: OpenFile): Promise<RenderedUnit | undefined>;
   /** Whether this outdated build is kept because a half-typed line breaks rendering. No edit, command or dry run may be based on it. */
   isStaleBuildKeptWhileTyping(buildFile: OpenFile): boolean;
   /** Whether a build holds only part of its unit. Such a build is not analyzed together with other files. */
@@ -266,6 +268,11 @@ export function createBuilds(sources: SnapshotDependencies, onBuildUpdated: (fil
       return (
         (await renderings?.appliedBy(deployer, getOpenTexts())) ?? (listOpenSourceFiles().some(mayBeHalfTyped) ? "unfinished" : undefined)
       );
+    },
+    async renderListing({ role }) {
+      if (role.kind !== "manifest" || role.listedBy === undefined) return undefined;
+      const lookup = (await renderings?.findUnitsByFile(getOpenTexts(), [role.listedBy]))?.get(role.listedBy);
+      return lookup === undefined || "problem" in lookup || lookup.rendering.refusal !== undefined ? undefined : lookup;
     },
     isStaleBuildKeptWhileTyping: (buildFile) => staleBuildFiles.has(buildFile),
     isPartial: ({ uri }) => uri.startsWith(partialBuildUriPrefix),

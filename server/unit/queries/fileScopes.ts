@@ -1,7 +1,7 @@
 /** The plain file, overlays and releases that an open file belongs to. */
 
+import type { RenderedUnit } from "../../repository/catalog/public.ts";
 import { listObjects } from "../analysis/fileObjects.ts";
-import type { UnitBuild } from "../builds/builds.ts";
 import { isOwnUnit, listBuilds } from "../builds/fileUnits.ts";
 import type { OpenFile } from "../openFiles/openFile.ts";
 import type { QueryContext } from "./context.ts";
@@ -20,21 +20,40 @@ export function getUnitId({ file, build }: FixScope): string {
   return build?.unit.id ?? file.uri;
 }
 
+type ScopeUser<T> = (whole: FixScope) => Promise<T>;
+
 /** Calls `use` with the file that is applied, and all its live objects. A file's build may hold only the objects that the file affects. */
-export async function withWholeUnit<T>({ context, file, build }: FixScope, use: (whole: FixScope) => Promise<T>): Promise<T> {
-  const readAndUse = async (wholeBuild: UnitBuild | undefined): Promise<T> => {
-    const appliedFile = wholeBuild?.file ?? file;
-    await fetchPendingLiveObjects(context, appliedFile);
-    return use({ context, file: appliedFile, build: wholeBuild });
-  };
-  if (build === undefined || (!context.builds.isPartial(build.file) && !build.rendering.hasPendingEdits)) return readAndUse(build);
+export async function withWholeUnit<T>(scope: FixScope, use: ScopeUser<T>): Promise<T> {
+  const { context, file, build } = scope;
+  if (build === undefined) return readAndUse(scope, use);
+  const ownBuild = { context, file: build.file, build };
+  if (!context.builds.isPartial(build.file) && !build.rendering.hasPendingEdits) return readAndUse(ownBuild, use);
   const { rendering } = await build.renderEdited({ texts: collectUnrenderedTexts(context, build), trace: "fields" });
   // The file's own build knows its earlier texts, by which a merge tells the user's changes from those of others.
   const isWhole = rendering.objects.length === build.rendering.objects.length && !build.rendering.hasPendingEdits;
-  if (isWhole) return readAndUse(build);
-  return context.builds.withTemporaryBuild({ ...build, rendering, omittedObjectCount: 0 }, file, async (wholeBuild) => {
-    await context.flushReads(wholeBuild.file);
+  return isWhole ? readAndUse(ownBuild, use) : withRendering(context, file, { ...build, rendering, omittedObjectCount: 0 }, use);
+}
+
+/**
+ * Like `withWholeUnit`, but a manifest that a kustomization only lists stands for that kustomization. An option of the apply, such as force,
+ * acts on the other files too. A deployer takes no such option.
+ */
+export async function withWholeApply<T>(scope: FixScope, use: ScopeUser<T>): Promise<T> {
+  const { context, file, build } = scope;
+  const listing = build === undefined && file.deployers.length === 0 ? await context.builds.renderListing(file) : undefined;
+  const hasOtherObjects = listing !== undefined && listing.rendering.objects.length > listObjects(context.analysis, file).length;
+  return hasOtherObjects ? withRendering(context, file, listing, use) : withWholeUnit(scope, use);
+}
+
+function withRendering<T>(context: QueryContext, sourceFile: OpenFile, unit: RenderedUnit, use: ScopeUser<T>): Promise<T> {
+  return context.builds.withTemporaryBuild(unit, sourceFile, async (build) => {
+    await context.flushReads(build.file);
     await context.sources.kinds.whenRequestsFinish();
-    return readAndUse(wholeBuild);
+    return readAndUse({ context, file: build.file, build }, use);
   });
+}
+
+async function readAndUse<T>(whole: FixScope, use: ScopeUser<T>): Promise<T> {
+  await fetchPendingLiveObjects(whole.context, whole.file);
+  return use(whole);
 }

@@ -9,7 +9,7 @@ import type { LocatedObject, OpenFile } from "../openFiles/openFile.ts";
 import { getPlanFileName } from "../plan/fragment.ts";
 import type { RemoveUnownedFieldsOptions, UnitRemoval, UnownedFieldRemoval } from "../types/unowned.ts";
 import { noObjectHereMessage, type QueryContext } from "./context.ts";
-import { getUnitId, listScopes, withWholeUnit } from "./fileScopes.ts";
+import { getUnitId, listScopes, withWholeApply, withWholeUnit } from "./fileScopes.ts";
 import type { FixScope } from "./leaveFields.ts";
 import { findFieldDispute } from "./resolutions/fieldDispute.ts";
 import { listScopeObjects } from "./resolutions/scopePlan.ts";
@@ -60,15 +60,16 @@ async function planRemovalInUnit(context: QueryContext, file: OpenFile, options:
   if (scope === undefined) return refuse(findUnitProblem(context.builds.listUnits(file)) ?? noObjectHereMessage);
   if (scope.build && context.builds.isStaleBuildKeptWhileTyping(scope.build.file)) return refuse(unparsedMessage);
   const objectAtCursor = offset === undefined ? undefined : context.findObjectPositionAt(file, offset)?.object;
-  const isAtCursor = (object: LocatedObject): boolean =>
-    scope.build === undefined
-      ? object.yamlDocument === objectAtCursor?.yamlDocument && object.objectIndex === objectAtCursor.objectIndex
-      : object.summary.id === objectAtCursor?.summary.id;
-  const removal = await withWholeUnit(scope, (whole) => {
+  const withScope = options.review === undefined ? withWholeUnit : withWholeApply;
+  return withScope(scope, async (whole) => {
+    const isAtCursor = (object: LocatedObject): boolean =>
+      whole.build === undefined
+        ? object.yamlDocument === objectAtCursor?.yamlDocument && object.objectIndex === objectAtCursor.objectIndex
+        : object.summary.id === objectAtCursor?.summary.id;
     const objects = offset === undefined ? undefined : listObjects(context.analysis, whole.file).filter(isAtCursor);
-    return planUnitRemoval(whole, { ...options, objects });
+    const removal = await planUnitRemoval(whole, { ...options, objects });
+    return { ...toOpenFileRemoval({ context, file, build: whole.build }, version, removal), unit: getUnitId(scope) };
   });
-  return toOpenFileRemoval(scope, version, removal);
 }
 
 const emptyRemoval: UnitRemoval = { isExportedLiveObject: false, problems: [], fields: [], disputes: [], files: [] };

@@ -11,7 +11,7 @@ import { isTooLargeToPrint, replaceMaskedSecretValues } from "../../../checks/pr
 import type { Dispute } from "../../../checks/resolutions/public.ts";
 import type { OpenFile } from "../../openFiles/openFile.ts";
 import type { QueryContext } from "../context.ts";
-import { findFieldDispute } from "./fieldDispute.ts";
+import { findDisputeInApply } from "./fieldDispute.ts";
 
 interface FieldValue {
   readonly path: FieldPath;
@@ -19,8 +19,8 @@ interface FieldValue {
 }
 
 /** Undefined if the field is no longer contested. */
-export function compareField(context: QueryContext, file: OpenFile, focus: ReviewFocus): FieldComparison | undefined {
-  const dispute = findFieldDispute(context, file, focus)?.target.dispute;
+export async function compareField(context: QueryContext, file: OpenFile, focus: ReviewFocus): Promise<FieldComparison | undefined> {
+  const dispute = await findDisputeInApply(context, file, focus);
   if (dispute === undefined) return undefined;
   const { snapshot, kind, field, leftovers } = dispute;
   const { path, live, sent, managers } = field;

@@ -1,9 +1,10 @@
 /** Finds the dispute that a lens, a hover or a quick fix of an open file is about. */
 
 import type { ReviewFocus } from "../../../../shared/protocol/review.ts";
+import type { Dispute } from "../../../checks/resolutions/public.ts";
 import type { OpenFile } from "../../openFiles/openFile.ts";
 import type { QueryContext } from "../context.ts";
-import { listScopes } from "../fileScopes.ts";
+import { listScopes, withWholeApply } from "../fileScopes.ts";
 import type { FixScope } from "../leaveFields.ts";
 import { listScopeObjects } from "./scopePlan.ts";
 import { listDisputes, type UnitDispute, type UnitObject } from "./unitObjects.ts";
@@ -15,17 +16,35 @@ export interface FieldDispute {
 }
 
 /** Undefined if the field is no longer contested. */
-export function findFieldDispute(context: QueryContext, file: OpenFile, { unitName, field }: ReviewFocus): FieldDispute | undefined {
-  // The plan of the user's changes names a unit without the folder that an open file may add, so the name only ranks the units.
+export function findFieldDispute(context: QueryContext, file: OpenFile, focus: ReviewFocus): FieldDispute | undefined {
+  for (const { build } of rankScopes(context, file, focus)) {
+    const found = findInScope({ context, file: build?.file ?? file, build }, focus);
+    if (found !== undefined) return found;
+  }
+  return undefined;
+}
+
+/** Like `findFieldDispute`, but also among the objects of other files, which a review lists too. */
+export async function findDisputeInApply(context: QueryContext, file: OpenFile, focus: ReviewFocus): Promise<Dispute | undefined> {
+  for (const scope of rankScopes(context, file, focus)) {
+    const dispute = await withWholeApply(scope, async (whole) => findInScope(whole, focus)?.target.dispute);
+    if (dispute !== undefined) return dispute;
+  }
+  return undefined;
+}
+
+/** The plan of the user's changes names a unit without the folder that an open file may add, so the name only ranks the units. */
+function rankScopes(context: QueryContext, file: OpenFile, { unitName }: ReviewFocus): readonly FixScope[] {
   const getRank = ({ build }: FixScope): number => {
     if (build?.name === unitName) return 0;
     return build?.name.startsWith(`${unitName} (`) ? 1 : 2;
   };
-  for (const { build } of listScopes(context, file).toSorted((a, b) => getRank(a) - getRank(b))) {
-    const objects = listScopeObjects({ context, file: build?.file ?? file, build });
-    const object = objects.find(({ planned }) => planned.findings.some(({ contested }) => contested?.id === field));
-    const target = object && listDisputes(object).find(({ finding }) => finding.contested?.id === field);
-    if (target !== undefined) return { target, objects };
-  }
-  return undefined;
+  return listScopes(context, file).toSorted((a, b) => getRank(a) - getRank(b));
+}
+
+function findInScope(scope: FixScope, { field }: ReviewFocus): FieldDispute | undefined {
+  const objects = listScopeObjects(scope);
+  const object = objects.find(({ planned }) => planned.findings.some(({ contested }) => contested?.id === field));
+  const target = object && listDisputes(object).find(({ finding }) => finding.contested?.id === field);
+  return target && { target, objects };
 }

@@ -88,6 +88,26 @@ test("an edit by hand starts without a choice, and force waits until every confl
   });
 });
 
+test("the review of a file that a kustomization only lists has the conflicts of the other files, which force would take too", async () => {
+  const { editor, uri, request, uriOf } = await openContested({
+    "kustomization.yaml": "resources: [web.yaml, api.yaml]\n",
+    "web.yaml": manifest,
+    "api.yaml": manifest.replace("name: web\n", "name: api\n"),
+    "live/web.json": printLive("kubectl-edit"),
+    "live/api.json": printLive("kubectl-edit", "api"),
+  });
+  const { rows } = await requestReview(editor, { uri });
+  const findId = (name: string): string => rows.find(({ object }) => object === `Deployment shop/${name}`)?.id ?? expect.unreachable();
+  const choices = { [findId("web")]: "keep-mine" };
+  expect(await requestReview(editor, { uri, choices })).toMatchObject({ verdict: { outcome: "fails" }, steps: [] });
+  expect(await requestReview(editor, { uri, choices: { ...choices, [findId("api")]: "take-theirs" } })).toMatchObject({
+    verdict: { outcome: "succeeds" },
+    files: [{ uri: uriOf("api.yaml") }],
+    steps: [{ line: "--force-conflicts" }],
+  });
+  expect((await request(compareFieldRequest, { uri, field: findId("api") }))?.diffs[0]?.before).toContain("replicas: 5");
+});
+
 test("a take-over ends in a short command, whose patch and undo are written only when the review is accepted", async () => {
   const { editor, uri, request } = await openContested({ ...plainFiles, ...config, "live/web.json": printLive("Terraform") });
   const shown = await chooseInReview(editor, { uri }, { replicas: "take-over" });
