@@ -45,9 +45,9 @@ interface OpenMenu extends StatusMenu {
 export async function showMenu(host: FeatureHost, location: DocumentPositionParams | undefined): Promise<void> {
   const content = location !== undefined && host.isServerStarted() ? await host.request(statusMenuRequest, location) : null;
   if (content !== null && location !== undefined) return showFileMenu({ ...content, host, location });
-  const connectRow = createCommandRow("Connect…", connectCommand, connectNote);
+  const note = vscode.workspace.isTrusted ? connectNote : "asks you to trust this workspace first";
   await pickAndRun("Field Ownership", [
-    vscode.workspace.isTrusted ? connectRow : trustRow,
+    createCommandRow("Connect…", connectCommand, note),
     ...firstWorkspaceRows,
     createMoreRow("base branch, downloads, settings, log", listOtherWorkspaceRows(host)),
   ]);

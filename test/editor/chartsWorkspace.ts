@@ -40,7 +40,7 @@ spec:
 `,
 };
 
-/** Returns a folder with `helm`, for the editor's PATH. */
+/** Returns a folder with `helm` and `helm3`, for the editor's PATH. */
 export async function prepareCharts(workspace: string, aside: string, server: TestServer): Promise<string> {
   const deployers = buildDeployers();
   const { must } = programsIn(workspace, server, deployers);
@@ -61,5 +61,6 @@ export async function prepareCharts(workspace: string, aside: string, server: Te
     await must("helm4", ["install", "shop", "shop", "-n", stage, "--create-namespace", "-f", `shop/values-${stage}.yaml`]);
   await must("kubectl", ["scale", "deployment/shop", "-n", "prod", "--replicas=5"]);
   symlinkSync(path.join(deployers, "helm4"), path.join(aside, "helm"));
+  symlinkSync(path.join(deployers, "helm3"), path.join(aside, "helm3"));
   return aside;
 }

@@ -11,6 +11,7 @@ interface Patience {
 
 export interface Locator {
   first(): Locator;
+  contentFrame(): Frame;
   waitFor(options: Patience & { readonly state?: "visible" | "hidden" }): Promise<void>;
   textContent(options: Patience): Promise<string | null>;
   allInnerTexts(): Promise<string[]>;
@@ -18,11 +19,14 @@ export interface Locator {
   hover(options: Patience): Promise<void>;
 }
 
-export interface Page {
+interface Frame {
+  locator(selector: string, options?: { readonly hasText: string | RegExp }): Locator;
+}
+
+export interface Page extends Frame {
   readonly keyboard: { press(keys: string): Promise<void>; type(text: string): Promise<void> };
   readonly mouse: { move(x: number, y: number): Promise<void> };
   goto(url: string, options: Patience): Promise<unknown>;
-  locator(selector: string, options?: { readonly hasText: string | RegExp }): Locator;
   evaluate(script: string): Promise<string>;
   screenshot(options: { readonly path: string }): Promise<unknown>;
   /** The page and all that is embedded in it, such as web views. */

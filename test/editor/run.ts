@@ -135,6 +135,9 @@ function actions(page: Page, clusterRequests: readonly string[]): Actions {
     return answers.filter((answer) => answer !== "");
   };
   const locate = (selector = "", text = "") => page.locator(selector, { hasText: text }).first();
+  // VS Code puts a web view's document into a frame within a frame.
+  const webView = locate('iframe.webview[src*="extensionId=field-ownership."]').contentFrame().locator("#active-frame").contentFrame();
+  const locateInWebView = (selector = "", text = "") => webView.locator(selector, { hasText: text }).first();
   return {
     statusBar: async () => (await page.locator('.statusbar-item[id$="fieldOwnership.status"]').allInnerTexts()).join("").trim(),
     press: (keys = "") => page.keyboard.press(keys),
@@ -150,6 +153,12 @@ function actions(page: Page, clusterRequests: readonly string[]): Actions {
     hoverOver: async (selector, text, timeout) => {
       await page.mouse.move(0, 0); // a mouse that is there already would open no hover
       await locate(selector, text).hover({ timeout: Number(timeout) });
+    },
+    showsInWebView: (selector, text, timeout) => locateInWebView(selector, text).waitFor({ timeout: Number(timeout) }),
+    textsInWebView: (selector = "") => webView.locator(selector).allInnerTexts(),
+    clickInWebView: async (selector, text, timeout) => {
+      await locateInWebView(selector, text).click({ timeout: Number(timeout) });
+      await page.mouse.move(0, 0);
     },
     standsStill: () => page.evaluate(standsStillScript),
     picture: (name) => page.screenshot({ path: path.join(screenshots, `${name}.png`) }),

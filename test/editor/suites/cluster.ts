@@ -7,7 +7,6 @@ import {
   agreeToConnect,
   applyFix,
   findings,
-  fixes,
   hover,
   open,
   openLiveObject,
@@ -18,7 +17,9 @@ import {
   writeFile,
 } from "./editor.ts";
 import { picture, shows, statusBar } from "./page.ts";
+import { clickLens, showsInPreview } from "./preview.ts";
 import { removeUnownedSteps } from "./removeUnowned.ts";
+import { acceptReviewAndCopy, showsChosen, showsInReview, showsVerdict } from "./review.ts";
 import { eventually, suite } from "./suite.ts";
 
 const cluster = connect(JSON.parse(env.EDITOR_TEST_CLUSTER ?? "") as ClusterAddress);
@@ -70,10 +71,18 @@ export const run: () => Promise<void> = suite({
     await vscode.commands.executeCommand("workbench.action.closePanel");
   },
 
+  "Compare in the field's lens shows theirs beside mine": async () => {
+    await open("web.yaml");
+    await clickLens("Compare");
+    await shows(".editor.original .view-line", "replicas: 5");
+    await showsInPreview("replicas: 3");
+    await picture("compare");
+  },
+
   "after the fix the apply succeeds, and the field keeps its owner": async () => {
     const document = await open("web.yaml");
     await eventually("one conflict", () => findings(document).length === 1);
-    await applyFix(document, "replicas:", "Remove replicas from the file");
+    await applyFix(document, "replicas:", "Leave it to them");
     await document.save();
     const applied = await cluster.kubectl(apply);
     assert.equal(applied.code, 0, applied.stderr);
@@ -81,16 +90,17 @@ export const run: () => Promise<void> = suite({
     assert.equal(replicas.stdout, "5");
   },
 
-  "the copied command force-applies the file": async () => {
+  "Keep mine ends in a copied command that force-applies the file": async () => {
     await writeFile("forced.yaml", (await open("web.yaml")).getText().replace("spec:\n", "spec:\n  replicas: 4\n"));
     const document = await open("forced.yaml");
     await eventually("one conflict", () => findings(document).length === 1);
-    const copy = (await fixes(document, "replicas:")).find(({ title }) =>
-      title.startsWith("Copy command to force-apply replicas"),
-    )?.command;
-    assert.ok(copy, "no command to copy");
-    await vscode.commands.executeCommand(copy.command, ...(copy.arguments ?? []));
-    const copied = await vscode.env.clipboard.readText();
+    await clickLens("Keep mine");
+    await showsChosen("replicas", "Keep mine");
+    await showsVerdict("will succeed if you apply once with --force-conflicts");
+    await showsInReview("replicas from 5 to 4");
+    await picture("force-review");
+    const copied = await acceptReviewAndCopy("Copy the command");
+    await picture("force-steps");
     assert.match(copied, /^kubectl apply --server-side --force-conflicts --field-manager=team-cd -f \S+forced\.yaml --context=admin /);
     // `kubectl` is not on PATH here, so a function of that name calls ours.
     execFileSync("sh", { input: `kubectl() { "${cluster.kubectlPath}" "$@"; }\n${copied}`, cwd: cluster.folder });

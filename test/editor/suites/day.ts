@@ -1,36 +1,41 @@
 /** A working day in one repository: losses of data without a cluster, old conflicts with one, and fixes that end in a real apply. */
 import assert from "node:assert/strict";
-import { exec } from "node:child_process";
-import { readFileSync } from "node:fs";
-import { promisify } from "node:util";
 import * as vscode from "vscode";
 import {
   agreeToConnect,
+  chooseQuickFix,
   findings,
-  fixes,
   git,
   hoverNow,
   open,
   openHover,
-  openQuickFixes,
+  readFromDisk,
   replace,
+  runInShell,
   settle,
+  squiggles,
   statusItem,
   workspaceFile,
   writeFile,
 } from "./editor.ts";
-import { click, hides, picture, press, serverLeaves, serverReturns, shows, statusBar, textsOf } from "./page.ts";
+import { click, hides, picture, press, serverLeaves, serverReturns, shows, statusBar } from "./page.ts";
 import { clickLens, lens } from "./preview.ts";
+import {
+  acceptReview,
+  chooseInReview,
+  clickReviewLink,
+  closeReview,
+  listReviewedFields,
+  readProposedText,
+  showsChosen,
+  showsVerdict,
+} from "./review.ts";
 import { eventually, suite } from "./suite.ts";
 
 const { executeCommand } = vscode.commands;
 const treeRow = ".sidebar .monaco-list-row";
 const badge = '.activitybar .action-item:has([aria-label^="Field Ownership"]) .badge-content';
-const fixRow = ".action-widget .monaco-list-row";
-const heading = ".part.panel .message";
 
-const readFromDisk = (file: string): string => readFileSync(workspaceFile(file).fsPath, "utf8");
-const runInShell = async (command: string): Promise<string> => (await promisify(exec)(command, { cwd: workspaceFile("").fsPath })).stdout;
 const showsStatus = (pattern: RegExp): Promise<void> => eventually("the status", async () => assert.match(await statusBar(), pattern));
 
 function listConflicts(file: string): readonly string[] {
@@ -38,24 +43,6 @@ function listConflicts(file: string): readonly string[] {
     .getDiagnostics(workspaceFile(file))
     .filter(({ severity }) => severity === vscode.DiagnosticSeverity.Error);
   return errors.map(({ message }) => message).sort();
-}
-
-/** Chooses a quick fix by keyboard, as the menu ignores a mouse that has not moved within it. */
-async function chooseQuickFix(document: vscode.TextDocument, text: string, title: string, pictureName: string): Promise<void> {
-  await eventually(title, async () => (await fixes(document, text)).some((fix) => fix.title.includes(title)));
-  await openQuickFixes(document, text, "");
-  await picture(pictureName);
-  const titles = await textsOf(`${fixRow}.action`);
-  await press(
-    ...titles
-      .slice(
-        0,
-        titles.findIndex((each) => each.includes(title)),
-      )
-      .map(() => "ArrowDown"),
-  );
-  await shows(`${fixRow}.focused`, title);
-  await press("Enter");
 }
 
 interface Job {
@@ -68,10 +55,9 @@ interface Job {
   readonly deployCommand: string;
 }
 
-async function showsAllEdits(): Promise<void> {
-  await shows(heading, "fails with 3 conflicts");
-  await shows(heading, "will succeed");
-  for (const field of ["replicas", "cpu", "tolerations"]) await shows(".part.panel .monaco-list-row", field);
+async function showsAllConflicts(): Promise<void> {
+  await showsChosen("replicas", "Leave it to them");
+  assert.equal((await listReviewedFields()).length, 3);
 }
 
 async function hoverFixAndApply({ name, replicasAt: [file, text], fixedFrom, deployCommand }: Job): Promise<void> {
@@ -84,24 +70,24 @@ async function hoverFixAndApply({ name, replicasAt: [file, text], fixedFrom, dep
   await assert.rejects(runInShell(deployCommand), /3 conflicts/);
 
   await clickLens("Fix: Remove fields I don't own");
-  await showsAllEdits();
+  await showsAllConflicts();
   if (fixedFrom !== file) {
-    await click(".part.panel .monaco-link", "Cancel");
-    await hides(heading, "will succeed");
-    await hides(".tab", "Remove fields");
+    await closeReview();
     await open(fixedFrom);
     await executeCommand("fieldOwnership.removeUnownedFields");
-    await showsAllEdits();
+    await showsAllConflicts();
   }
+  await picture(`day-${name}-review`);
+  await chooseInReview("tolerations", "Take theirs");
+  await showsVerdict("will succeed");
+  await clickReviewLink("Show the edits");
   await shows(".editor.modified .view-line", "spot");
   await picture(`day-${name}-remove`);
   for (const [uri] of vscode.languages.getDiagnostics()) {
     const conflicts = listConflicts(vscode.workspace.asRelativePath(uri));
     assert.deepEqual(conflicts, [...new Set(conflicts)]);
   }
-  await click(".part.panel .monaco-button", "Write Ticked Edits");
-  await hides(heading, "will succeed");
-  await vscode.workspace.saveAll();
+  await acceptReview("Save");
   await showsStatus(/no change/);
   await picture(`day-${name}-fixed`);
 
@@ -169,7 +155,7 @@ export const run: () => Promise<void> = suite({
     void executeCommand("fieldOwnership.connect");
     await agreeToConnect("admin");
     await showsStatus(/1 apply conflict/);
-    await chooseQuickFix(document, "ingress", "Use the live value of ingress", "day-old-conflict");
+    await chooseQuickFix(document, "ingress", "Take theirs", "day-old-conflict");
     await shows(treeRow, "3 old problems in cart.yaml");
     await showsStatus(/no change/);
     await hides(badge, "");
@@ -181,12 +167,16 @@ export const run: () => Promise<void> = suite({
     const policy = await open("plain/policy.yaml");
     await replace(policy, "ledger", "refunds");
     await shows(lens, "Fix: Resolve the conflict");
-    await chooseQuickFix(policy, "ingress", "Merge: add", "day-merge");
+    await chooseQuickFix(policy, "ingress", "Merge", "day-merge");
+    await showsChosen("ingress", "Merge");
+    await clickReviewLink("Show the edits");
     await eventually("the item", () =>
-      assert.match(policy.getText(), /^ {4}- from: \[\{podSelector: \{matchLabels: \{app: scraper\}\}\}\]$/m),
+      assert.match(readProposedText() ?? "", /^ {4}- from: \[\{podSelector: \{matchLabels: \{app: scraper\}\}\}\]$/m),
     );
+    await picture("day-merge-review");
+    await closeReview();
     const placement = await open("pay/prod/placement.yaml");
-    await chooseQuickFix(placement, "tolerations", "Use the live value of tolerations", "day-patch-live-value");
+    await chooseQuickFix(placement, "tolerations", "Take theirs", "day-patch-live-value");
     await eventually("the item", () => assert.match(placement.getText(), /^ {6}- \{key: spot, operator: Exists, effect: NoSchedule\}$/m));
   },
 
@@ -216,6 +206,41 @@ export const run: () => Promise<void> = suite({
     await picture("day-blocked");
     await writeFile(file, original);
     await shows(treeRow, "No changes");
+  },
+
+  "undoing the deletion of a template restores it on disk, and Helm renders its claim": async () => {
+    const file = "app/templates/claim.yaml";
+    const original = readFromDisk(file);
+    await vscode.workspace.fs.delete(workspaceFile(file));
+    await click(treeRow, "Data loss: claim default/app-data");
+    await shows(lens, "claim.yaml");
+    await picture("day-deleted-template");
+    await clickLens("Fix: Undo this change");
+    await eventually("the saved template", () => assert.equal(readFromDisk(file), original));
+    assert.match(await runInShell("helm template app app"), /kind: PersistentVolumeClaim/);
+    await shows(treeRow, "No changes");
+  },
+
+  "a value that renames a claim is underlined once": async () => {
+    const document = await open("app/values.yaml");
+    await replace(document, "claim: data", "claim: store");
+    await shows(treeRow, "Data loss: claim default/app-data");
+    await settle(document);
+    await eventually("one squiggle", () => assert.match(squiggles(document).join("\n"), /^2: .*$/));
+  },
+
+  "switching the context in a terminal replaces the verdict of a changed file": async () => {
+    await replace(await open("app/values.yaml"), "level: info", "level: debug");
+    await showsStatus(/1 field would change · admin/);
+    await runInShell("kubectl config use-context reader");
+    try {
+      await showsStatus(/not connected/);
+      await shows(lens, "not connected to reader");
+      await picture("day-other-context");
+    } finally {
+      await runInShell("kubectl config use-context admin");
+    }
+    await showsStatus(/1 field would change · admin/);
   },
 
   "a plain file: from the hover to kubectl apply": () =>

@@ -1,9 +1,12 @@
 /** What the tests do in the editor. */
 import assert from "node:assert/strict";
+import { exec } from "node:child_process";
+import { readFileSync } from "node:fs";
 import path from "node:path";
+import { promisify } from "node:util";
 import * as vscode from "vscode";
 import { runGit } from "../git.ts";
-import { click, hoverOver, picture, press, shows, standsStill, textOf, type } from "./page.ts";
+import { click, hoverOver, picture, press, shows, standsStill, textOf, textsOf, type } from "./page.ts";
 import { eventually } from "./suite.ts";
 
 export const extensionId = "field-ownership.kubernetes-field-ownership";
@@ -15,14 +18,21 @@ export function workspaceFile(file: string): vscode.Uri {
 }
 
 /** Opens a file of the workspace in a tab. */
-export async function open(file: string): Promise<vscode.TextDocument> {
+export async function open(file: string, viewColumn: vscode.ViewColumn = vscode.ViewColumn.Active): Promise<vscode.TextDocument> {
   const document = await vscode.workspace.openTextDocument(workspaceFile(file));
-  await vscode.window.showTextDocument(document, { preview: false });
+  await vscode.window.showTextDocument(document, { preview: false, viewColumn });
   return document;
 }
 
 export async function writeFile(file: string, text: string): Promise<void> {
   await vscode.workspace.fs.writeFile(workspaceFile(file), new TextEncoder().encode(text));
+}
+
+export const readFromDisk = (file: string): string => readFileSync(workspaceFile(file).fsPath, "utf8");
+
+/** Runs a command line in a folder of the workspace, and returns its output. */
+export async function runInShell(command: string, folder = ""): Promise<string> {
+  return (await promisify(exec)(command, { cwd: workspaceFile(folder).fsPath })).stdout;
 }
 
 /** Replaces the first occurrence of a text, without saving. */
@@ -88,6 +98,18 @@ export async function openQuickFixes(document: vscode.TextDocument, text: string
   await shows(".action-widget .monaco-list-row.focused", expected);
 }
 
+/** Chooses a quick fix by keyboard, as the menu ignores a mouse that has not moved within it. */
+export async function chooseQuickFix(document: vscode.TextDocument, text: string, title: string, pictureName: string): Promise<void> {
+  const fixRow = ".action-widget .monaco-list-row";
+  await eventually(title, async () => (await fixes(document, text)).some((fix) => fix.title.includes(title)));
+  await openQuickFixes(document, text, "");
+  await picture(pictureName);
+  const index = (await textsOf(`${fixRow}.action`)).findIndex((each) => each.includes(title));
+  for (let step = 0; step < index; step++) await press("ArrowDown");
+  await shows(`${fixRow}.focused`, title);
+  await press("Enter");
+}
+
 /** Opens the hover at the cursor. */
 export async function showHover(expected: string): Promise<void> {
   await vscode.commands.executeCommand("editor.action.showHover", { focus: "noAutoFocus" });
@@ -127,8 +149,9 @@ export async function fixes(document: vscode.TextDocument, text: string): Promis
 export async function applyFix(document: vscode.TextDocument, text: string, title: string): Promise<void> {
   const found = await fixes(document, text);
   const fix = found.find((action) => action.title.startsWith(title));
-  if (fix?.edit === undefined) throw new Error(`no fix "${title}" with an edit among: ${found.map((action) => action.title).join(", ")}`);
-  await vscode.workspace.applyEdit(fix.edit);
+  if (fix === undefined) throw new Error(`no fix "${title}" among: ${found.map((action) => action.title).join(", ")}`);
+  if (fix.edit !== undefined) await vscode.workspace.applyEdit(fix.edit);
+  if (fix.command !== undefined) await vscode.commands.executeCommand(fix.command.command, ...(fix.command.arguments ?? []));
 }
 
 /** Opens the live object at a text of its manifest, once the server knows it. */

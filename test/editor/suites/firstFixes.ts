@@ -1,13 +1,12 @@
 /** First fixes that must finish their job, as steps of a suite that is connected and has kubectl on its PATH. */
 import assert from "node:assert/strict";
-import { exec } from "node:child_process";
-import { promisify } from "node:util";
 import * as vscode from "vscode";
-import { findings, fixes, hover, open, openQuickFixes, settle, statusItem, workspaceFile, writeFile } from "./editor.ts";
+import { findings, fixes, hover, open, openQuickFixes, runInShell, settle, statusItem, workspaceFile, writeFile } from "./editor.ts";
 import { picture, press, shows } from "./page.ts";
+import { acceptReviewAndCopy, showsChosen, showsVerdict } from "./review.ts";
 import { eventually, type Tests } from "./suite.ts";
 
-const run = async (command: string): Promise<string> => (await promisify(exec)(command, { cwd: workspaceFile("first").fsPath })).stdout;
+const run = (command: string): Promise<string> => runInShell(command, "first");
 
 function patch(resource: string, manager: string, path: string, value: unknown): Promise<string> {
   return run(`kubectl patch ${resource} --field-manager=${manager} --type=json -p '${JSON.stringify([{ op: "add", path, value }])}'`);
@@ -58,15 +57,20 @@ export const firstFixSteps: Tests = {
     assert.equal(await run("kubectl apply -f portal.yaml >&2 && kubectl get deployment/portal -o jsonpath={.spec.replicas}"), "11");
   },
 
-  "after two fixes, the command on the clipboard keeps both certificate authorities": async () => {
+  "after one review of two objects, the command on the clipboard keeps both certificate authorities": async () => {
     const names = ["one", "two"];
     await writeFile("first/hooks.yaml", names.map(webhook).join("---\n"));
     await run("kubectl apply -f hooks.yaml");
     for (const name of names)
       await patch(`validatingwebhookconfiguration/${name}`, "cert-manager-cainjector", "/webhooks/0/clientConfig/caBundle", "Y2E=");
     const document = await open("first/hooks.yaml");
-    for (const name of names) await takeFirstFix(document, "caBundle", "and copy the command to run first", `command-${name}`);
-    await run(await vscode.env.clipboard.readText());
+    await eventually("both findings", () => assert.equal(findings(document).length, 2));
+    await openQuickFixes(document, "caBundle", "Leave it to them");
+    await press("Enter");
+    for (const name of names) await showsChosen(name, "Leave it to them");
+    await showsVerdict("will succeed");
+    await picture("first-command-review");
+    await run(await acceptReviewAndCopy("Save hooks.yaml and copy the command"));
     await expectNoFinding(document);
     assert.equal(await run("kubectl apply -f hooks.yaml -o 'jsonpath={.items[*].webhooks[0].clientConfig.caBundle}'"), "Y2E= Y2E=");
   },

@@ -39,10 +39,7 @@ export const run: () => Promise<void> = suite({
     void vscode.commands.executeCommand("fieldOwnership.connect");
     await agreeToConnect("admin");
     await eventually("the image", () => assert.deepEqual(squiggles(document), ["46: image"]));
-    assert.match(
-      findings(document)[0]?.message ?? "",
-      /^Apply of overlays\/prod will fail: .* This file also serves overlays\/dev, overlays\/staging$/,
-    );
+    assert.match(findings(document)[0]?.message ?? "", /^Apply of overlays\/prod will fail: .* Choose: keep mine/);
     await hover(document, "replicas:", "overlays/prod sets 6 instead");
     await picture("kustomize-base");
   },
@@ -52,7 +49,7 @@ export const run: () => Promise<void> = suite({
     await eventually("the replicas", () => assert.deepEqual(squiggles(document), ["6: replicas"]));
     await hover(document, "replicas:", "kube-controller-manager");
     await picture("kustomize-patch");
-    await applyFix(document, "replicas:", "Write null for replicas");
+    await applyFix(document, "replicas:", "Leave it to them");
     await eventually("no finding", () => assert.deepEqual(squiggles(document), []));
     assert.match(document.getText(), /^ {2}replicas: null$/m);
   },

@@ -1,10 +1,9 @@
 /** Leaving `replicas` to the autoscaler with the first quick fix, as steps of a suite that is connected and has kubectl and Helm on its PATH. */
 import assert from "node:assert/strict";
-import { exec } from "node:child_process";
-import { promisify } from "node:util";
 import * as vscode from "vscode";
-import { open, openQuickFixes, settle, squiggles, statusItem, workspaceFile, writeFile } from "./editor.ts";
+import { open, openQuickFixes, runInShell, settle, squiggles, statusItem, writeFile } from "./editor.ts";
 import { picture, press, shows } from "./page.ts";
+import { acceptReviewAndCopy, showsVerdict } from "./review.ts";
 import { eventually, type Tests } from "./suite.ts";
 
 const deployment = (name: string, replicas: string): string => `apiVersion: apps/v1
@@ -31,13 +30,12 @@ interface Setup {
   readonly deployCommand: string;
   /** The file and the text at which the finding is reported. */
   readonly findingAt: readonly [file: string, text: string];
-  readonly fixTitle: string;
-  /** Whether the fix also copies a command to run before the next apply. */
+  /** Whether the fix opens the review, which copies a command to run before the next apply. */
   readonly copiesCommand?: true;
 }
 
-async function leaveReplicas({ name, files, deployCommand, findingAt: [file, text], fixTitle, copiesCommand }: Setup): Promise<void> {
-  const run = async (command: string): Promise<string> => (await promisify(exec)(command, { cwd: workspaceFile(name).fsPath })).stdout;
+async function leaveReplicas({ name, files, deployCommand, findingAt: [file, text], copiesCommand }: Setup): Promise<void> {
+  const run = (command: string): Promise<string> => runInShell(command, name);
   const autoscale = (replicas: number): Promise<string> =>
     run(
       `kubectl patch deployment/${name} --subresource=scale --field-manager=kube-controller-manager -p '{"spec":{"replicas":${replicas}}}'`,
@@ -49,15 +47,19 @@ async function leaveReplicas({ name, files, deployCommand, findingAt: [file, tex
   await autoscale(5);
   const document = await open(`${name}/${file}`);
   await eventually("the finding", () => assert.equal(squiggles(document).length, 1));
-  await vscode.env.clipboard.writeText("");
-  await openQuickFixes(document, text, fixTitle);
+  const { version } = document;
+  await openQuickFixes(document, text, "Leave it to them");
   await picture(`leave-${name}-menu`);
   await press("Enter");
-  await eventually("the edit", () => vscode.workspace.textDocuments.some(({ isDirty }) => isDirty));
-  const command = copiesCommand && (await eventually("the command", async () => (await vscode.env.clipboard.readText()) || false));
+  if (copiesCommand) {
+    await showsVerdict("will succeed");
+    await picture(`leave-${name}-review`);
+    await run(await acceptReviewAndCopy("and copy the command"));
+    await open(`${name}/${file}`, vscode.ViewColumn.One);
+  }
+  await eventually("the edit", () => document.version > version);
   await settle(document);
   await picture(`leave-${name}-edited`);
-  if (command) await run(command);
   await eventually("no finding", () => assert.deepEqual(squiggles(document), []));
   await shows(statusItem, "no change");
   await vscode.workspace.saveAll();
@@ -75,7 +77,6 @@ export const leaveToOwnerSteps: Tests = {
       files: { "web.yaml": deployment("plain", "  replicas: 2") },
       deployCommand: "kubectl apply -f web.yaml",
       findingAt: ["web.yaml", "replicas"],
-      fixTitle: "Remove replicas",
       copiesCommand: true,
     }),
 
@@ -90,7 +91,6 @@ export const leaveToOwnerSteps: Tests = {
       },
       deployCommand: "kubectl apply --server-side --field-manager=ci -k prod",
       findingAt: ["prod/kustomization.yaml", "count"],
-      fixTitle: "Remove replicas",
     }),
 
   "in a local chart, the first fix sets the value that switches replicas off": () =>
@@ -107,6 +107,5 @@ export const leaveToOwnerSteps: Tests = {
       },
       deployCommand: "helm upgrade --install local .",
       findingAt: ["values.yaml", "replicaCount"],
-      fixTitle: "autoscaling.enabled",
     }),
 };

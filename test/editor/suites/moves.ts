@@ -5,9 +5,9 @@ import * as vscode from "vscode";
 import { type ClusterAddress, connect } from "../../cluster/connect.ts";
 import {
   agreeToConnect,
+  chooseQuickFix,
   findings,
   open,
-  openQuickFixes,
   pictures,
   row,
   showTooltip,
@@ -16,7 +16,8 @@ import {
   workspaceFile,
   writeFile,
 } from "./editor.ts";
-import { click, shows, statusBar, textOf } from "./page.ts";
+import { click, shows, statusBar } from "./page.ts";
+import { acceptReviewAndCopy, showsInReview, showsVerdict } from "./review.ts";
 import { eventually, suite } from "./suite.ts";
 
 const cluster = connect(JSON.parse(env.EDITOR_TEST_CLUSTER ?? "") as ClusterAddress);
@@ -68,7 +69,7 @@ export const run: () => Promise<void> = suite({
     await shows(".notification-toast", "from 1 of 3 objects");
   },
 
-  "a former deployer is retired with a quick fix, after a preview of what the next apply deletes": async () => {
+  "a former deployer is retired with a quick fix, after a review of what the next apply deletes": async () => {
     const kubectl = async (args: readonly string[], input?: string): Promise<void> => {
       const { code, stderr } = await cluster.kubectl(args, input);
       assert.equal(code, 0, stderr);
@@ -80,13 +81,11 @@ export const run: () => Promise<void> = suite({
     await writeFile("flags.yaml", manifest);
     const document = await open("flags.yaml");
     await eventually("the finding", async () => assert.match(findings(document)[0]?.message ?? "", /won't delete data\.skipLogin/));
-    await openQuickFixes(document, "data:\n  mode", "");
-    await pictures("retire-fixes");
-    await click(".action-widget .monaco-list-row", "Copy command to take over from Terraform");
-    const dialog = ".monaco-dialog-box";
-    assert.match(await textOf(dialog, "The next apply then deletes data.skipLogin"), /terraform state rm/);
-    await pictures("retire-preview");
-    await click(`${dialog} .monaco-button`, "Copy Command");
-    await eventually("the command", async () => assert.match(await vscode.env.clipboard.readText(), /^kubectl patch configmap\/flags /));
+    await chooseQuickFix(document, "data:\n  mode", "Take over from Terraform", "retire-fixes");
+    await showsVerdict("will succeed");
+    await pictures("retire-review");
+    await showsInReview("data.skipLogin");
+    await showsInReview("terraform state rm");
+    assert.match(await acceptReviewAndCopy("Copy the command"), /^kubectl patch configmap\/flags /);
   },
 });

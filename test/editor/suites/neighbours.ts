@@ -31,7 +31,7 @@ export const run: () => Promise<void> = suite({
     await eventually("a word of both", () => assert.deepEqual(new Set(sources(document)), new Set(["field-ownership", "YAML"])));
     await vscode.commands.executeCommand("undo");
     await eventually("ours alone", () => assert.deepEqual(new Set(sources(document)), new Set(["field-ownership"])));
-    await applyFix(document, "replicas:", "Remove replicas");
+    await applyFix(document, "replicas:", "Leave it to them");
     await eventually("one conflict less", () => assert.equal(findings(document).length, conflicts.length - 1));
     await vscode.commands.executeCommand("workbench.action.files.revert");
     await yaml.stop();
@@ -58,7 +58,7 @@ export const run: () => Promise<void> = suite({
     const document = await open("shop/storefront.yaml");
     await eventually("the conflicts", () => assert.deepEqual(squiggles(document), conflicts));
     const before = document.getText();
-    await openHover(document, "replicas:", "kube-controller-manager", "Remove from file");
+    await openHover(document, "replicas:", "kube-controller-manager", "Leave it to them");
     await shows(".notifications-toasts .notification-list-item", "read-only");
     await picture("read-only");
     assert.equal(document.getText(), before);

@@ -38,6 +38,11 @@ export const click = (selector: string, text: string): Promise<unknown> => ask("
 /** Puts the mouse on the first element with a text. */
 export const hoverOver = (selector: string, text: string): Promise<unknown> => ask("hoverOver", selector, text, String(patience));
 
+/** Like `shows`, `textsOf` and `click`, inside of the extension's web view. */
+export const showsInWebView = (selector: string, text: string): Promise<unknown> => ask("showsInWebView", selector, text, String(patience));
+export const textsInWebView = (selector: string): Promise<string[]> => ask("textsInWebView", selector) as Promise<string[]>;
+export const clickInWebView = (selector: string, text: string): Promise<unknown> => ask("clickInWebView", selector, text, String(patience));
+
 /** Saves a screenshot under out/screenshots. */
 export const picture = (name: string): Promise<unknown> => ask("picture", name);
 

@@ -3,6 +3,7 @@ import * as vscode from "vscode";
 import { applyFix, findings, hover, open, putCaret, settle, showHover } from "./editor.ts";
 import { hides, picture, press, shows } from "./page.ts";
 import { lens, showsDecoration, showsInPreview } from "./preview.ts";
+import { chooseInReview, closeReview, showsVerdict } from "./review.ts";
 import { eventually, suite } from "./suite.ts";
 
 const themes = { light: "Default Light Modern", dark: "Default Dark Modern", contrast: "Default High Contrast" };
@@ -39,10 +40,10 @@ const inTheme = (name: keyof typeof themes) => async (): Promise<void> => {
   await hides(".monaco-hover .hover-contents", "kube-controller-manager");
 
   await vscode.commands.executeCommand("editor.action.quickFix");
-  await shows(".action-widget .monaco-list-row", "Remove");
+  await shows(".action-widget .monaco-list-row", "Leave it to them");
   await picture(`solve-${name}`);
   await press("Escape");
-  await hides(".action-widget .monaco-list-row", "Remove");
+  await hides(".action-widget .monaco-list-row", "Leave it to them");
 
   await vscode.commands.executeCommand("workbench.action.editorLayoutSingle");
   await vscode.commands.executeCommand("fieldOwnership.toggleOwners");
@@ -55,11 +56,23 @@ const inTheme = (name: keyof typeof themes) => async (): Promise<void> => {
   await vscode.commands.executeCommand("workbench.action.focusFirstEditorGroup");
   await vscode.commands.executeCommand("fieldOwnership.previewApply");
   await showsInPreview("Apply will fail");
-  await shows(lens, "Leave it out");
+  await shows(lens, "Leave it to them");
   await picture(`preview-${name}`);
   await vscode.commands.executeCommand("workbench.action.closeActiveEditor");
 
-  await applyFix(document, "replicas:", "Remove replicas");
+  await vscode.commands.executeCommand("workbench.action.editorLayoutSingle");
+  await open("shop/storefront.yaml");
+  await vscode.commands.executeCommand("fieldOwnership.removeUnownedFields");
+  await showsVerdict("will fail until you choose");
+  await picture(`review-open-${name}`);
+  await chooseInReview("tolerations", "Take theirs");
+  await chooseInReview("image", "Keep mine");
+  await chooseInReview("LOG_LEVEL", "Take theirs");
+  await showsVerdict("will succeed");
+  await picture(`review-${name}`);
+  await closeReview();
+
+  await applyFix(document, "replicas:", "Leave it to them");
   await eventually("one conflict less", () => findings(document).length === conflicts - 1);
 };
 

@@ -1,6 +1,6 @@
 /** Helpers for tests of Preview Apply and the owner decorations. */
 import assert from "node:assert/strict";
-import { click, decorationTexts, hides, shows, standsStill } from "./page.ts";
+import { click, decorationTexts, shows, standsStill } from "./page.ts";
 import { eventually } from "./suite.ts";
 
 export const lens = ".codelens-decoration a:visible";
@@ -19,17 +19,6 @@ export async function clickLens(text: string, selector: string = lens): Promise<
 export async function openPreview(verdict: string, expected: string = verdict): Promise<void> {
   await clickLens(verdict);
   await showsInPreview(expected);
-}
-
-/**
- * Clicks on the choice whose tooltip contains this text, and waits for its result. The label would be ambiguous: VS Code redraws lenses at
- * least 250 ms after the text, and until then still shows the choices of a conflict that is resolved.
- */
-export async function chooseInPreview(tooltip: string, result: string): Promise<void> {
-  const choice = `${lens}[title*=${JSON.stringify(tooltip)}]`;
-  await clickLens("", choice);
-  await showsInPreview(result);
-  await hides(choice, "");
 }
 
 export function showsDecoration(pattern: RegExp): Promise<void> {

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { env } from "node:process";
 import * as vscode from "vscode";
-import { chooseInMenu, open, openQuickFixes, putCaret, row, settle, squiggles, statusItem, workspaceFile } from "./editor.ts";
+import { chooseInMenu, chooseQuickFix, open, putCaret, row, settle, squiggles, statusItem, workspaceFile } from "./editor.ts";
 import { click, hides, hoverOver, picture, press, shows, textsOf } from "./page.ts";
 import { lens } from "./preview.ts";
 import { eventually, suite } from "./suite.ts";
@@ -52,9 +52,7 @@ export const run: () => Promise<void> = suite({
     await showsFinding(document, "1.0.0", "size");
     await picture("helm-charts-conflict");
     await press("Escape");
-    await openQuickFixes(document, "1.0.0", "size");
-    await picture("helm-charts-fixes");
-    await press("Enter");
+    await chooseQuickFix(document, "1.0.0", "Take theirs", "helm-charts-fixes");
     await eventually("the override", () => assert.match(document.getText(), /^ {4}valuesInline:\n {6}size: other\n/m));
     await eventually("one lens", async () => assert.deepEqual(await textsOf(lens), ["Preview search: no change"]));
     assert.deepEqual(squiggles(document), []);

@@ -4,8 +4,20 @@ import { execFileSync } from "node:child_process";
 import { env } from "node:process";
 import * as vscode from "vscode";
 import type { ClusterClient } from "../../cluster/connect.ts";
-import { findings, hover, open, openHover, openQuickFixes, pictures, workspaceFile, writeFile } from "./editor.ts";
-import { click, createInEmptyCluster, hides, picture, press, shows, statusBar } from "./page.ts";
+import { findings, hover, open, openHover, openQuickFixes, pictures, readFromDisk, workspaceFile, writeFile } from "./editor.ts";
+import { createInEmptyCluster, hides, picture, press, statusBar } from "./page.ts";
+import {
+  acceptReview,
+  chooseInReview,
+  clickReviewLink,
+  closeReview,
+  readProposedText,
+  showsChosen,
+  showsInReview,
+  showsVerdict,
+  takeChoiceBack,
+  waitForReviewToClose,
+} from "./review.ts";
 import { eventually } from "./suite.ts";
 
 const manifest = `apiVersion: apps/v1
@@ -47,8 +59,6 @@ spec:
   "pay/prod/kustomization.yaml": "resources:\n  - ../base\npatches:\n  - path: placement.yaml\n",
 };
 
-const fieldRow = ".part.panel .monaco-list-row";
-
 export function removeUnownedSteps(cluster: ClusterClient): Readonly<Record<string, () => Promise<void>>> {
   async function kubectl(...args: readonly string[]): Promise<string> {
     const { code, stdout, stderr } = await cluster.kubectl(args);
@@ -64,7 +74,7 @@ export function removeUnownedSteps(cluster: ClusterClient): Readonly<Record<stri
     );
 
   return {
-    "the diff of unowned fields follows the checkboxes, and Cancel leaves the file alone": async () => {
+    "the diff of unowned fields follows the choices, and closing the review leaves the file alone": async () => {
       await writeFile("api.yaml", manifest);
       await apply("api.yaml");
       await autoscale(4);
@@ -73,20 +83,21 @@ export function removeUnownedSteps(cluster: ClusterClient): Readonly<Record<stri
       const document = await open("api.yaml");
       await eventually("three conflicts", () => assert.deepEqual(listErrors(document), ["replicas", "args", "memory"]));
       await vscode.commands.executeCommand("fieldOwnership.removeUnownedFields");
-      await shows(".part.panel .message", "A new cluster would lack replicas (defaults to 1).");
-      await shows(".part.panel .message", "the apply will still fail with 2 conflicts");
-      await shows(fieldRow, "limits.memory");
-      assert.equal(previewedText(), manifest.replace("  replicas: 2\n", ""));
+      await showsChosen("replicas", "Leave it to them");
+      await showsVerdict("will fail until you choose");
+      await showsInReview("A new cluster would lack replicas (defaults to 1)");
       await pictures("remove-unowned");
-      await click(`${fieldRow}:has-text("Remove containers[app].resources.limits.memory") .monaco-checkbox`, "");
-      await shows(".part.panel .message", "and containers[app].resources.limits.memory");
-      await eventually("a diff without the limit", () => previewedText()?.endsWith("--log=info]\n"));
-      await click(".part.panel .monaco-link", "Cancel");
-      await hides(fieldRow, "limits.memory");
+      await clickReviewLink("Show the edits");
+      await eventually("the diff", () => assert.equal(readProposedText(), manifest.replace("  replicas: 2\n", "")));
+      await chooseInReview("limits.memory", "Leave it to them");
+      await eventually("a diff without the limit", () => assert.match(readProposedText() ?? "", /--log=info\]\n$/));
+      await picture("remove-unowned-edits");
+      await closeReview();
+      await hides(".tab", "Proposed edits");
       assert.equal(document.getText(), manifest);
     },
 
-    "an overlay is fixed from its base, the heading follows the ticks, and one button ends in an apply that works": async () => {
+    "an overlay is fixed from its base, the verdict follows the choices, and one button ends in an apply that works": async () => {
       const applyOverlay = (): Promise<string> => kubectl("apply", "--server-side", "-k", workspaceFile("pay/prod").fsPath);
       for (const [name, text] of Object.entries(overlayFiles)) await writeFile(name, text);
       await applyOverlay();
@@ -96,19 +107,17 @@ export function removeUnownedSteps(cluster: ClusterClient): Readonly<Record<stri
       await open("pay/base/deployment.yaml");
       await eventually("the conflicts", async () => assert.match(await statusBar(), /2 apply conflicts/));
       await vscode.commands.executeCommand("fieldOwnership.removeUnownedFields");
-      await shows(".part.panel .message", "the apply of pay/prod will succeed");
-      await shows(".view-line", "spot");
+      await showsChosen("replicas", "Leave it to them");
+      await picture("remove-unowned-overlay-open");
+      await chooseInReview("tolerations", "Take theirs");
+      await showsVerdict("the apply of pay/prod will succeed");
+      await takeChoiceBack("tolerations");
+      await showsVerdict("will fail until you choose");
+      await chooseInReview("tolerations", "Take theirs");
+      await showsVerdict("will succeed");
       await picture("remove-unowned-overlay");
-      const liveValueCheckbox = `${fieldRow}:has-text("Use the live value of tolerations") .monaco-checkbox`;
-      await click(liveValueCheckbox, "");
-      await shows(".part.panel .message", "will still fail with 1 conflict: tolerations");
-      await click(liveValueCheckbox, "");
-      await shows(".part.panel .message", "will succeed");
-      await shows(fieldRow, "tolerations");
-      await click(".part.panel .monaco-button", "Write Ticked Edits");
-      await hides(fieldRow, "tolerations");
-      await eventually("an apply that works", async () => void (await applyOverlay()));
-      await hides(".tab", "Remove fields");
+      await acceptReview("Save");
+      await applyOverlay();
       await vscode.commands.executeCommand("workbench.action.closeAllEditors");
       await vscode.workspace.fs.delete(workspaceFile("pay"), { recursive: true });
     },
@@ -125,13 +134,12 @@ export function removeUnownedSteps(cluster: ClusterClient): Readonly<Record<stri
       await press("Escape");
       await openQuickFixes(document, "kind:", "Turn into a manifest");
       await press("Enter");
-      await shows(fieldRow, "Defaults");
+      await showsInReview("Defaults");
+      await showsVerdict("will succeed");
       await pictures("turn-into-manifest");
       await press("Control+Enter");
-      await eventually("the manifest", () => !document.getText().includes("uid:"));
-      assert.equal(document.isDirty, true);
-      await document.save();
-      await hides(fieldRow, "Defaults");
+      await waitForReviewToClose();
+      assert.doesNotMatch(readFromDisk("export.yaml"), /uid:/);
       await eventually("no error", () => assert.deepEqual(listErrors(document), []));
       await picture("export-as-manifest");
       assert.doesNotMatch(document.getText(), /status|replicas|dnsPolicy|strategy/);
@@ -147,8 +155,4 @@ function listErrors(document: vscode.TextDocument): readonly string[] {
   return findings(document).flatMap(({ severity, range }) =>
     severity === vscode.DiagnosticSeverity.Error ? [document.getText(range)] : [],
   );
-}
-
-function previewedText(): string | undefined {
-  return vscode.window.visibleTextEditors.find(({ document }) => document.uri.scheme === "field-ownership-fixed")?.document.getText();
 }

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { env, kill, pid } from "node:process";
 import * as vscode from "vscode";
-import { agreeToConnect, chooseInMenu, extensionId, findings, hover, open, statusItem, writeFile } from "./editor.ts";
+import { agreeToConnect, chooseInMenu, extensionId, findings, hover, open, row, statusItem, writeFile } from "./editor.ts";
 import { click, clusterRequests, hoverOver, note, picture, shows, statusBar } from "./page.ts";
 import { eventually, sleep, suite } from "./suite.ts";
 
@@ -44,8 +44,9 @@ export const run: () => Promise<void> = suite({
     assert.equal(existsSync(trace), false);
   },
 
-  "connecting offers to trust the workspace": async () => {
-    await vscode.commands.executeCommand("fieldOwnership.connect");
+  "connecting from the menu offers to trust the workspace": async () => {
+    void vscode.commands.executeCommand("fieldOwnership.showMenu");
+    await click(row, "Connect…");
     await click(".notifications-toasts .monaco-button", "Manage Workspace Trust");
     await shows(".workspace-trust-editor", "Trust");
   },

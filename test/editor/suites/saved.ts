@@ -72,7 +72,7 @@ export const run: () => Promise<void> = suite({
     const before = document.getText();
     assert.match(before, /^ {2}replicas: 2 .*\n/m);
     await eventually("the conflicts", () => assert.deepEqual(squiggles(document), conflicts));
-    await openHover(document, "replicas:", "kube-controller-manager", "Remove from file");
+    await openHover(document, "replicas:", "kube-controller-manager", "Leave it to them");
     await eventually("the edit", () => assert.equal(document.getText(), before.replace(/^ {2}replicas: 2 .*\n/m, "")));
     await vscode.commands.executeCommand("workbench.action.files.revert");
     await eventually("the text as it was", () => document.getText() === before);
@@ -97,7 +97,7 @@ export const run: () => Promise<void> = suite({
     const document = await open("shop/storefront.yaml");
     await eventually("the conflicts", () => findings(document).length === conflicts.length);
     const before = document.getText();
-    await applyFix(document, "replicas:", "Remove replicas from the file (5 stays");
+    await applyFix(document, "replicas:", "Leave it to them");
     assert.equal(document.getText(), before.replace("  replicas: 2 # before the autoscaler came\n", ""));
     await eventually("three conflicts", () => assert.deepEqual(squiggles(document), ["22: tolerations", "29: image", "32: value"]));
   },
@@ -113,7 +113,7 @@ export const run: () => Promise<void> = suite({
     assert.match(findings(document)[0]?.message ?? "", /^Apply of delivery\/prod will fail: the autoscaler sets replicas/);
     await hover(document, "replicas:", "kube-controller-manager");
     await picture("overlay");
-    await applyFix(document, "replicas:", "Remove replicas from the file (5 stays");
+    await applyFix(document, "replicas:", "Leave it to them");
     await eventually("the edit", () => assert.equal(document.getText(), base.replace("  replicas: 2 # before the autoscaler came\n", "")));
     await vscode.commands.executeCommand("workbench.action.files.revert");
   },
@@ -163,7 +163,7 @@ export const run: () => Promise<void> = suite({
   "a list gets the item that it lacks": async () => {
     const document = await open("shop/storefront.yaml");
     await eventually("the conflicts", () => findings(document).length === conflicts.length);
-    await applyFix(document, "tolerations:", "Use the live value of tolerations (adds");
+    await applyFix(document, "tolerations:", "Take theirs");
     await eventually("the others' conflicts", () => assert.deepEqual(squiggles(document).map(nameOnly), ["replicas", "image", "value"]));
     assert.match(document.getText(), /# spot nodes are fine for the web tier\n {8}- key: example.dev\/spot/);
   },
@@ -238,7 +238,7 @@ export const run: () => Promise<void> = suite({
     await writeFile("shop/storefront.json", JSON.stringify(manifest, null, 2));
     const document = await open("shop/storefront.json");
     await eventually("one conflict", () => assert.deepEqual(squiggles(document), ['13: "FEATURED"']));
-    await applyFix(document, '"FEATURED"', "Remove data.FEATURED from the file");
+    await applyFix(document, '"FEATURED"', "Leave it to them");
     const { FEATURED: _, ...data } = manifest.data;
     assert.equal(document.getText(), JSON.stringify({ ...manifest, data }, null, 2));
   },

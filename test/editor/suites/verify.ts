@@ -25,7 +25,10 @@ const cluster = connect(JSON.parse(env.EDITOR_TEST_CLUSTER ?? "") as ClusterAddr
 const dialog = ".monaco-dialog-box";
 
 /** The verdicts above the objects of the open file, from top to bottom. */
-const lenses = async (): Promise<string[]> => (await textsOf(`${lens}:first-child`)).map((text) => text.trim());
+async function lenses(): Promise<string[]> {
+  const texts = await textsOf('.codelens-decoration:not(:has(a:text-is("Compare"))) a:visible:first-child');
+  return texts.map((text) => text.trim());
+}
 
 /** The server's own count of dry runs. */
 async function dryRuns(): Promise<number> {

@@ -3,9 +3,22 @@ import assert from "node:assert/strict";
 import { env } from "node:process";
 import * as vscode from "vscode";
 import { type ClusterAddress, connect } from "../../cluster/connect.ts";
-import { agreeToConnect, open, pictures, placeOf, putCaret, row, statusItem, typeInMenu, workspaceFile } from "./editor.ts";
+import {
+  agreeToConnect,
+  open,
+  pictures,
+  placeOf,
+  putCaret,
+  readFromDisk,
+  row,
+  statusItem,
+  typeInMenu,
+  workspaceFile,
+  writeFile,
+} from "./editor.ts";
 import { click, hides, picture, press, shows, statusBar, textsOf, type } from "./page.ts";
-import { chooseInPreview, clickLens, lens, openPreview, showsDecoration, showsInPreview } from "./preview.ts";
+import { clickLens, lens, openPreview, showsDecoration, showsInPreview } from "./preview.ts";
+import { acceptReview, acceptReviewAndCopy, chooseInReview, showsChosen, showsVerdict } from "./review.ts";
 import { eventually, suite } from "./suite.ts";
 
 const cluster = connect(JSON.parse(env.EDITOR_TEST_CLUSTER ?? "") as ClusterAddress);
@@ -26,31 +39,34 @@ function showsLine(pattern: RegExp): Promise<void> {
 }
 
 export const run: () => Promise<void> = suite({
-  "the sample's conflicts are resolved from the preview alone, each as one undo step": async () => {
+  "the sample's conflicts are resolved from the preview in one review, as one undo step": async () => {
     const document = await open("shop/storefront.yaml");
     const original = document.getText();
     await openPreview("Apply will fail (4 apply conflicts)");
-    await shows(lens, "Leave it out");
+    await shows(lens, "Leave it to them");
     await pictures("preview");
-    await chooseInPreview("Remove replicas", "(3 apply conflicts)");
-    await chooseInPreview('Use the live value "debug"', "(2 apply conflicts)");
-    await chooseInPreview("Use the live value …:1.4.1", "(1 apply conflict)");
-    await chooseInPreview("Use the live value of tolerations", "Apply would change");
-    await shows(lens, "Save storefront.yaml");
+    await clickLens("Leave it to them");
+    await showsChosen("replicas", "Leave it to them");
+    for (const field of ["tolerations", "image", "LOG_LEVEL"]) await chooseInReview(field, "Take theirs");
+    await showsVerdict("will succeed");
     await picture("preview-resolved");
+    await acceptReview("Save storefront.yaml");
+    assert.doesNotMatch(readFromDisk("shop/storefront.yaml"), /replicas:/);
+    await eventually("no conflict", () => assert.equal(errorsIn("shop/storefront.yaml"), 0));
     await open("shop/storefront.yaml");
-    for (let step = 0; step < 4; step++) await executeCommand("undo");
+    await executeCommand("undo");
     await eventually("the original text", () => assert.equal(document.getText(), original));
+    await document.save();
   },
 
   "force copies what the apply needs, and changes no file": async () => {
     const document = await open("shop/network-policy.yaml");
     await openPreview("Apply will fail");
-    await clickLens("More…");
-    await click(row, "to force-apply");
-    await eventually("the clipboard", async () => assert.match(await vscode.env.clipboard.readText(), /--force-conflicts/));
+    const { version } = document;
+    await clickLens("Keep mine");
+    assert.match(await acceptReviewAndCopy("Copy the"), /--force-conflicts/);
     await picture("preview-force");
-    assert.equal(document.isDirty, false);
+    assert.equal(document.version, version);
   },
 
   "the preview works by keyboard, and follows typing": async () => {
@@ -59,6 +75,10 @@ export const run: () => Promise<void> = suite({
     await shows(`${row}.focused`, "Preview Apply");
     await press("Enter");
     await showsInPreview("(4 apply conflicts)");
+    const edit = new vscode.WorkspaceEdit();
+    edit.insert(document.uri, placeOf(document, "  selector:"), "  minReadySeconds: 7\n");
+    await vscode.workspace.applyEdit(edit);
+    await showsInPreview("minReadySeconds: 7");
     // F8 is bound once the extension has heard of the tab, and the window has heard back.
     await eventually(
       "the preview's tab",
@@ -66,14 +86,10 @@ export const run: () => Promise<void> = suite({
     );
     await vscode.commands.getCommands();
     await press("F8");
-    await shows(`${row}.focused`, "Remove replicas");
+    await shows(`${row}.focused`, "Leave it to them");
     await picture("preview-keyboard");
     await press("Enter");
-    await showsInPreview("(3 apply conflicts)");
-    const edit = new vscode.WorkspaceEdit();
-    edit.insert(document.uri, placeOf(document, "  selector:"), "  minReadySeconds: 7\n");
-    await vscode.workspace.applyEdit(edit);
-    await showsInPreview("minReadySeconds: 7");
+    await showsChosen("replicas", "Leave it to them");
   },
 
   "a note names the manager of the current line, and the toggle those of all lines": async () => {
@@ -157,9 +173,17 @@ export const run: () => Promise<void> = suite({
   "a conflict in one overlay is resolved in that overlay, from the preview": async () => {
     const base = await open("base/api.yaml");
     await openPreview("Apply of prod will fail");
-    await chooseInPreview("prod", "prod: No change to this file's objects");
-    await shows(lens, "Save kustomization.yaml");
-    assert.equal(base.isDirty, false);
+    const { version } = base;
+    const overlay = readFromDisk("prod/kustomization.yaml");
+    await clickLens("Leave it to them");
+    await showsVerdict("the apply of prod will succeed");
+    await picture("overlay-review");
+    await acceptReview("Save kustomization.yaml");
+    assert.notEqual(readFromDisk("prod/kustomization.yaml"), overlay);
+    assert.equal(base.version, version);
+    await hides(statusItem, "apply conflict");
+    await writeFile("prod/kustomization.yaml", overlay);
+    await shows(statusItem, "prod: 1 apply conflict");
   },
 
   "a unit of several objects opens the multi-file diff, with creations and deletions": async () => {
@@ -182,11 +206,17 @@ export const run: () => Promise<void> = suite({
     await pictures("chart-menu");
     await click(row, "Preview apply");
     await showsInPreview("$(zap)");
-    await shows(lens, "Use the live value");
+    await shows(lens, "Take theirs");
     assert.deepEqual(await textsOf(".codicon-zap"), []);
     await picture("chart-preview");
-    await chooseInPreview("Use the live value", "ConfigMap blog is unchanged");
-    assert.equal((await vscode.workspace.openTextDocument(workspaceFile("chart/values.yaml"))).getText(), "level: debug\n");
+    await clickLens("Take theirs");
+    await showsChosen("level", "Take theirs");
+    await picture("chart-review");
+    await acceptReview("Save values.yaml");
+    assert.equal(readFromDisk("chart/values.yaml"), "level: debug\n");
+    await hides(statusItem, "apply conflict");
+    await writeFile("chart/values.yaml", "level: info\n");
+    await shows(statusItem, "1 apply conflict");
   },
 
   "Check Workspace fills the view and Problems while no file is open": async () => {

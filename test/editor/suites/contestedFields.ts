@@ -1,0 +1,93 @@
+/** From a contested field's lens to an apply of what is on disk, as steps of a suite that is connected and has kubectl and Helm on its PATH. */
+import assert from "node:assert/strict";
+import * as vscode from "vscode";
+import { findings, open, readFromDisk, replace, runInShell, settle, squiggles, statusItem, workspaceFile, writeFile } from "./editor.ts";
+import { picture, shows, textsOf } from "./page.ts";
+import { clickLens, lens } from "./preview.ts";
+import { acceptReviewAndCopy, showsChosen, showsVerdict } from "./review.ts";
+import { eventually, type Tests } from "./suite.ts";
+
+const deployment = `apiVersion: apps/v1
+kind: Deployment
+metadata:
+  name: moved
+spec:
+  replicas: 2
+  selector:
+    matchLabels: {app: web}
+  template:
+    metadata:
+      labels: {app: web}
+    spec:
+      containers:
+        - name: web
+          image: registry.example.com/web:1
+`;
+
+const configMap = (name: string, level: string): string =>
+  `apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: ${name}\ndata:\n  level: ${level}\n`;
+
+async function writeChart(name: string, files: Readonly<Record<string, string>>): Promise<void> {
+  await writeFile(`${name}/Chart.yaml`, `apiVersion: v2\nname: ${name}\nversion: 1.0.0\n`);
+  for (const [file, text] of Object.entries(files)) await writeFile(`${name}/${file}`, text);
+}
+
+export const contestedFieldSteps: Tests = {
+  "a Deployment that has moved from Helm 3 is taken over by clicks, and the apply of its new image works": async () => {
+    const apply = "kubectl apply --server-side -f moved/web.yaml";
+    await writeChart("former", { "templates/web.yaml": deployment });
+    await writeFile("moved/web.yaml", deployment);
+    await runInShell(`helm3 install former former && ${apply}`);
+    await vscode.workspace.fs.delete(workspaceFile("former"), { recursive: true });
+    const document = await open("moved/web.yaml");
+    await replace(document, "web:1", "web:2");
+    await document.save();
+    await assert.rejects(runInShell(apply), /conflict with "helm"/);
+    await shows(statusItem, "1 apply conflict");
+    await settle(document);
+    await picture("take-over-lens");
+
+    await clickLens("Take over");
+    await showsChosen("image", "Take over");
+    await showsVerdict("will succeed");
+    await picture("take-over-review");
+    const command = await acceptReviewAndCopy("Copy the command");
+    await picture("take-over-steps");
+    await runInShell(command);
+    await shows(lens, "Apply would change 1 field");
+    assert.match(await runInShell(`${apply} -o 'jsonpath={.spec.template.spec.containers[0].image}'`), /web:2$/);
+  },
+
+  "a template has one verdict, and the choice in its lens is saved to the closed values file": async () => {
+    await writeChart("levels", {
+      ".field-ownership.yaml": "paths:\n- {path: '**', release: levels, namespace: default}\n",
+      "values.yaml": "level: info\n",
+      "templates/settings.yaml": configMap("levels", "{{ .Values.level }}"),
+    });
+    await runInShell("helm install levels levels");
+    await runInShell(`kubectl patch configmap/levels -p '{"data":{"level":"debug"}}'`);
+    const template = await open("levels/templates/settings.yaml");
+    await shows(lens, "Take theirs");
+    await settle(template);
+    await picture("template-lens");
+    assert.equal((await textsOf(lens)).filter((text) => text.includes("will fail")).length, 1);
+    await clickLens("Take theirs");
+    await eventually("the saved value", () => assert.equal(readFromDisk("levels/values.yaml"), "level: debug\n"));
+    await eventually("no finding", () => assert.deepEqual(findings(template), []));
+    assert.equal(await runInShell("helm upgrade levels levels >&2 && kubectl get configmap/levels -o 'jsonpath={.data.level}'"), "debug");
+  },
+
+  "a saved syntax error replaces the verdict, and is underlined": async () => {
+    await writeFile("pasted/settings.yaml", `${configMap("pasted", "info")}  mode: fast\n`);
+    await runInShell("kubectl apply --server-side -f pasted");
+    const document = await open("pasted/settings.yaml");
+    await shows(lens, "Apply would change nothing");
+    await replace(document, "  mode: fast", " mode: slow");
+    await document.save();
+    await shows(statusItem, "does not parse");
+    await shows(lens, "does not parse");
+    await eventually("the squiggle", () => assert.equal(squiggles(document).length, 1));
+    await picture("syntax-error");
+    await vscode.workspace.fs.delete(workspaceFile("pasted"), { recursive: true });
+  },
+};
