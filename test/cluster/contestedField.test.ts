@@ -36,5 +36,5 @@ test("a field is reported as contested once its owner has changed and changed ba
   await until(/^contested-field .* replicas \(4 times/);
   const line = `# field-manager: ci\n${ours}`.split("\n").findIndex((text) => text.includes("replicas"));
   const character = ours.split("\n")[line - 1]?.indexOf("replicas") ?? 0;
-  expect(JSON.stringify(await editor.hover(uri, { line, character }))).toMatch(/Flipped 4 times .*Leave replicas to its owner/);
+  expect(JSON.stringify(await editor.hover(uri, { line, character }))).toMatch(/Flipped 4 times .*Leave it to them/);
 });

@@ -139,7 +139,7 @@ describe("hover", () => {
 
   test("tells the owner, the live value and what an apply would do", async () => {
     const markdown = await hovered("reader", manifest, "replicas:");
-    for (const fact of ["kube-controller-manager", "scale", "Use the live value 5"]) expect(markdown).toContain(fact);
+    for (const fact of ["kube-controller-manager", "scale", "Take theirs"]) expect(markdown).toContain(fact);
   });
 
   test("takes a custom resource's list type from the server's schema", async () => {

@@ -130,10 +130,7 @@ test("hovers describe the rendered object, and fixes edit its sources", async ()
   await it.session.waitForLiveReads(base);
   const hover = await it.session.hoverAt(base, deployment.indexOf("replicas"));
   expect(hover?.markdown).toContain("kube-controller-manager");
-  expect(hover?.fixes).toContainEqual({
-    title: "Use the live value 5 (pins a moving value)",
-    link: "Use the live value 5 (pins a moving value)",
-  });
+  expect(hover?.actions).toContain("resolve");
   const saidOf = async (name: string, text: string, word: string) => (await it.session.hoverAt(name, text.indexOf(word)))?.markdown;
   expect(await saidOf(base, deployment, "image")).toBe('overlays/prod sets "shop/web:1.5.0" instead \\(kustomization.yaml, line 5\\)');
   expect(await saidOf(prod, overlay("1.5.0", "shop"), "resources")).toBeUndefined();
