@@ -205,3 +205,8 @@ export interface Finding extends FindingStatement {
   readonly managers: readonly Pick<ManagedFieldsEntry, "manager" | "operation" | "apiVersion" | "subresource" | "time">[];
   readonly certainty: PredictionCertainty;
 }
+
+/** The command that the editor offers to copy by itself. The command of a resolution is a step of its review instead. */
+export function getStandaloneCommand({ command, contested, isFromResolutions }: Finding): AdvisedCommand | undefined {
+  return isFromResolutions && contested !== undefined ? undefined : command;
+}

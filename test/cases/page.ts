@@ -2,7 +2,7 @@
  * A case is a folder of test/data/cases: `manifest.yaml` (or .json), `live.yaml` (what the cluster has; none: 404), `meta.yaml` (the field manager,
  * force, offline) and `shows.txt`: queries, each with its whole output.
  *
- *     //- findings            each with its line, the marked part in brackets, what is related, and its fixes by id and title, the preferred with a star
+ *     //- findings            each with its line, the marked part in brackets, what is related, and its resolutions and fixes by intent or id and title, the preferred with a star
  *     //- skipped             skipped documents, with the reason
  *     //- server says         the refusal that is predicted, byte for byte
  *     //- afterwards PATH     the value and the owners there, where the apply is accepted
@@ -37,6 +37,7 @@ import { valueAtPath } from "../../shared/typed/atPath.ts";
 import { expectActionable } from "../support/advice.ts";
 import { applied, isFix } from "../support/check.ts";
 import { liveCluster } from "../support/cluster.ts";
+import { listMenu } from "../support/menu.ts";
 import { listObjectReports } from "../support/objectReports.ts";
 import { listSkipped, listSnapshots } from "../support/plans.ts";
 import { type SessionFixture, startSession } from "../support/session.ts";
@@ -125,7 +126,7 @@ function listOf(lines: readonly string[]): string {
 
 async function afterFix(wanted: string, asked: Asked): Promise<string> {
   const { session, uri } = asked;
-  const offered = (await Promise.all((await session.getDiagnostics(uri)).map(({ range }) => session.fixesAt(uri, range)))).flat();
+  const offered = (await Promise.all((await session.getDiagnostics(uri)).map(({ range }) => listMenu(session, uri, range)))).flat();
   return textAfter(
     offered.find((fix) => isFix(fix, wanted)),
     asked,
@@ -170,7 +171,7 @@ async function findingText(finding: FileFinding, { session, uri, text }: Asked):
   const { severity, code, message, certainty, range, related } = finding;
   expectActionable(finding);
   const unsure = certainty.kind === "certain" ? "" : ` (server decides: ${certainty.reason})`;
-  const fixes = (await session.fixesAt(uri, range)).filter(({ findings }) => findings.some((one) => isSame(one, finding)));
+  const fixes = (await listMenu(session, uri, range)).filter(({ findings }) => findings.some((one) => isSame(one, finding)));
   return [
     marked(text, range),
     `${severity} ${code}${unsure}: ${message}`,

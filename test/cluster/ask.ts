@@ -15,6 +15,7 @@ import { type Prediction, predict } from "../../shared/ownership/predict.ts";
 import { applied } from "../support/check.ts";
 import { folderWith } from "../support/folder.ts";
 import type { LspClient } from "../support/lspClient.ts";
+import { findApplyLine, listMenu, listOptions } from "../support/menu.ts";
 import { listSnapshots } from "../support/plans.ts";
 
 /** The prediction for the only object of a manifest. */
@@ -56,7 +57,7 @@ export function hoverFor(kubeconfig: string, text: string, word: string): Promis
 export function fixedText(kubeconfig: string, text: string, apply: { readonly force: "on" | "off" }, fix: string): Promise<string> {
   return asked(kubeconfig, text, { apply }, async (session, uri) => {
     const [finding] = await session.getDiagnostics(uri);
-    const offered = finding === undefined ? [] : await session.fixesAt(uri, finding.range);
+    const offered = finding === undefined ? [] : await listMenu(session, uri, finding.range);
     return applied(text, offered.find(({ id }) => id === fix)?.edits ?? []);
   });
 }
@@ -72,10 +73,14 @@ export function fixesFor(kubeconfig: string, text: string, { apply, us = [], cod
     { apply },
     async (session, uri) => {
       const finding = (await session.getDiagnostics(uri)).find((found) => found.code === code);
-      const offered = finding === undefined ? [] : await session.fixesAt(uri, finding.range);
+      const offered = finding === undefined ? [] : await listMenu(session, uri, finding.range);
       const all = await session.getFixAll(uri, true);
-      return [...offered, ...(all === undefined ? [] : [all])].map(({ id, title, preferred, edits, copies }) => {
-        return { id, title, preferred, text: applied(text, edits), ...(copies !== undefined && { copies }) };
+      const applyLine = finding && (await findApplyLine(session, uri, finding));
+      return [...offered, ...(all === undefined ? [] : [all])].map((fix) => {
+        const { id, title, preferred, edits } = fix;
+        const options = listOptions(fix);
+        const copies = id === "keep-mine" && options.length > 0 ? applyLine : fix.copies;
+        return { id, title, preferred, options, text: applied(text, edits), ...(copies !== undefined && { copies }) };
       });
     },
     us.length === 0 ? {} : { ".field-ownership.yaml": `paths: [{path: "**", us: [${us.join()}]}]\n` },
@@ -92,6 +97,7 @@ export interface FixResult {
   readonly id: string;
   readonly title: string;
   readonly preferred: boolean;
+  readonly options: readonly string[];
   readonly text: string;
   readonly copies?: string;
 }

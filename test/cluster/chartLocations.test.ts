@@ -1,4 +1,5 @@
 /** Where the editor shows the findings of a fetched chart that is really installed. */
+
 import { readFileSync } from "node:fs";
 import path from "node:path";
 import { beforeAll, expect, inject, onTestFinished, test } from "vitest";
@@ -7,6 +8,7 @@ import { openSession } from "../../server/editor/session/openSession.ts";
 import { createCluster } from "../../server/io/cluster/cluster.ts";
 import { applyEdits } from "../../shared/manifest/applyEdits.ts";
 import { folderWith } from "../support/folder.ts";
+import { listMenu } from "../support/menu.ts";
 import { createLoopbackResolver, createSourceEnvironment, startChartRepository } from "../support/remoteSources.ts";
 import { programsIn } from "./repositories/programs.ts";
 import { sharedServer } from "./sharedServer.ts";
@@ -134,7 +136,7 @@ spec:
     const start = text.indexOf("replicaCount");
     expect((await session.hoverAt(name, start))?.markdown).toContain("(by scaling)");
     expect((await session.hoverAt(name, text.indexOf("ready")))?.range).toEqual({ start: text.indexOf("ready"), end: text.indexOf(": 1") });
-    const fix = (await session.fixesAt(name, { start, end: start })).find(({ edits }) => edits.length > 0);
+    const fix = (await listMenu(session, name, { start, end: start })).find(({ id }) => id === "take-theirs");
     const fixed = applyEdits(text, fix?.edits ?? []);
     expect(fixed).toBe(text.replace("Count: 2", "Count: 5"));
     session.change(name, fixed, 2);

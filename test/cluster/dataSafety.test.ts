@@ -145,8 +145,8 @@ describe.concurrent("a StatefulSet", () => {
     const mounts = await waitForMounts(3);
     const question = { apply: { force: "off" }, code: "apply-conflict" } as const;
     const fixes = await fixesFor(cluster.kubeconfig, manifest, question);
-    expect(fixes.map(({ id }) => id)).not.toContain("force");
-    const fixed = fixes[0]?.text ?? "";
+    expect(fixes.filter(({ preferred }) => preferred).flatMap(({ options }) => options)).toEqual([]);
+    const fixed = fixes.find(({ id }) => id === "take-theirs")?.text ?? "";
     expect((await check("apply-conflict", "-f", write("db.yaml", fixed))).advice).toContain("--force-conflicts");
     await apply(fixed, "--force-conflicts");
     await kubectl("delete", "pods", "--all");

@@ -6,6 +6,7 @@ import { beforeAll, describe, expect, test } from "vitest";
 import { parse } from "yaml";
 import { declarePartialOrComplete } from "../../server/checks/fixes/applyAs.ts";
 import { fixes } from "../../server/checks/fixes/fixes.ts";
+import { skipChartCrds } from "../../server/checks/fixes/skipCrds.ts";
 import { settlingCases } from "../controllers/settling/cases.ts";
 import { isFix } from "../support/check.ts";
 import { folderWith } from "../support/folder.ts";
@@ -28,6 +29,8 @@ symlinkSync(cluster.kubectlPath, `${programs}/kubectl`);
 test("every fix has a scenario", () => {
   const triedWithArgoCd = settlingCases.flatMap((settlingCase) => settlingCase.fixes);
   const tried = new Set([...fixScenarios.map(({ fix }) => fix.split(" ", 1)[0]), ...triedWithArgoCd, declarePartialOrComplete.id]);
+  // That flag changes which objects Helm sends, which chartCrds.test.ts plays.
+  tried.add(skipChartCrds.id);
   expect(fixes.map(({ id }) => id).filter((id) => !tried.has(id))).toEqual([]);
 });
 
@@ -55,6 +58,7 @@ describe.each(sampleInShortRun("scenarios of fixes", fixScenarios, 3))("$fix: $t
     const after = fix?.text ?? "";
     const applier = /^# field-manager: (\S+)/.exec(after)?.[1] ?? "";
     if (scenario.forcesOnce) {
+      expect(fix?.options).toEqual(["--force-conflicts"]);
       expect(await applyNow(cluster, after, applier, false)).toContain('"Conflict"');
       await applyNow(cluster, after, applier, true);
     }
@@ -70,9 +74,8 @@ describe.each(sampleInShortRun("scenarios of fixes", fixScenarios, 3))("$fix: $t
 test("applying under a release's former field manager needs no force", async () => {
   const manifest = deployment("fi-before", { pod: "hostIPC: false" });
   await playHistory(cluster, { history: [{ by: "helm", apply: manifest }], manifest });
-  const asked = { apply: { force: "off" }, code: "apply-conflict" } as const;
-  const [first] = await fixesFor(cluster.kubeconfig, `# field-manager: agent\n${manifest}`, asked);
-  expect(first?.copies).toBe("--field-manager=helm");
+  const [first] = await findingsFor(cluster.kubeconfig, `# field-manager: agent\n${manifest}`, { force: "off" });
+  expect(first?.advice).toContain("apply it as helm");
   expect(await applyNow(cluster, manifest, "agent", false)).toContain('"Conflict"');
   expect(await applyNow(cluster, manifest, "helm", false)).not.toContain('"Failure"');
 });

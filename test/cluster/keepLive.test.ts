@@ -1,4 +1,5 @@
 /** `fix --keep-live --write` in each setup, with the real tools: the next two applies keep what was edited by hand. */
+
 import { readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { expect, inject, onTestFinished, test } from "vitest";
@@ -9,6 +10,7 @@ import { createCluster } from "../../server/io/cluster/cluster.ts";
 import { applyEdits } from "../../shared/manifest/applyEdits.ts";
 import { cli } from "../support/cli.ts";
 import { folderWith } from "../support/folder.ts";
+import { listMenu } from "../support/menu.ts";
 import { createSourceEnvironment } from "../support/remoteSources.ts";
 import { repositoryIn } from "../support/repository.ts";
 import { applyAsArgo } from "./repositories/deployers.ts";
@@ -227,8 +229,8 @@ test("the editor adds an env item that was set by hand to the chart's values", a
   await session.getDiagnostics(file);
   await session.waitForLiveReads(file);
   const { range } = (await session.getDiagnostics(file)).find(({ code }) => code === "edited-by-hand") ?? expect.unreachable();
-  const [{ title, otherFile, edits } = expect.unreachable()] = await session.fixesAt(file, range);
-  expect(title).toBe("Set extraEnv in prod.yaml");
+  const [{ title, otherFile, edits } = expect.unreachable()] = await listMenu(session, file, range);
+  expect(title).toBe("Take theirs: add env[DEBUG] to the file");
   writeFileSync(otherFile?.path ?? file, applyEdits(otherFile?.text ?? "", edits));
   expect(parse(read("prod.yaml")).extraEnv).toEqual([{ name: "DEBUG", value: "1" }]);
 });

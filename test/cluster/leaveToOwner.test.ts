@@ -1,7 +1,8 @@
 /**
  * "Leave it to its owner" in each setup, with the real tools: after the first fix, applies succeed and keep what the owner wrote, and the
- * same sources install in an empty namespace. The quick fix, the preview and `fix --unowned` make the same edit.
+ * same sources install in an empty namespace. The quick fix and `fix --unowned` make the same edit.
  */
+
 import { readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { expect, inject, onTestFinished, test } from "vitest";
@@ -9,10 +10,10 @@ import { parse, stringify } from "yaml";
 import { readSettings } from "../../server/editor/lsp/editorSettings.ts";
 import { openSession } from "../../server/editor/session/openSession.ts";
 import { createCluster } from "../../server/io/cluster/cluster.ts";
-import type { FileFix } from "../../server/unit/types/findings.ts";
 import { applyEdits } from "../../shared/manifest/applyEdits.ts";
 import { cli } from "../support/cli.ts";
 import { folderWith } from "../support/folder.ts";
+import { listResolutions, type MenuEntry } from "../support/menu.ts";
 import { createSourceEnvironment } from "../support/remoteSources.ts";
 import { applyAsArgo } from "./repositories/deployers.ts";
 import { type Programs, programsIn } from "./repositories/programs.ts";
@@ -166,7 +167,6 @@ interface Setup {
   readonly deploy: Deploy;
   /** The inputs of the command line. */
   readonly inputs: string;
-  readonly title: string;
   /** The files that the fix edits, each with a part of its new text. */
   readonly edited: Files;
   readonly owner?: Owner;
@@ -184,56 +184,48 @@ const setups: readonly Setup[] = [
     name: "plain",
     files: { "web.yaml": deployment("  replicas: 2") },
     ...{ opened: "web.yaml", deploy: byKubectl("-f web.yaml"), inputs: "-f web.yaml" },
-    title: "Remove replicas and copy the command to run first",
     edited: { "web.yaml": "spec:\n  selector:" },
   },
   {
     name: "plain-webhook",
     files: { "web.yaml": webhook("NAMESPACE") },
     ...{ opened: "web.yaml", deploy: byKubectl("-f web.yaml"), inputs: "-f web.yaml", owner: injector },
-    title: "Remove caBundle and copy the command to run first",
     edited: { "web.yaml": "clientConfig:\n      service:" },
   },
   {
     name: "overlay",
     files: overlays(deployment("  replicas: 1"), replicasEntry),
     ...{ ...overlay, deploy: byKubectl("--server-side -k prod") },
-    title: "Remove replicas in prod only",
     edited: { "prod/kustomization.yaml": "  - ../base\npatches:" },
   },
   {
     name: "overlay-client-side",
     files: overlays(deployment("  replicas: 1"), replicasEntry),
     ...{ ...overlay, deploy: byKubectl("-k prod") },
-    title: "Remove replicas in prod only and copy a command",
     edited: { "prod/kustomization.yaml": "replicas: null" },
   },
   {
     name: "overlay-webhook",
     files: overlays(webhook("NAMESPACE")),
     ...{ ...overlay, opened: "base/web.yaml", deploy: byKubectl("--server-side -k prod"), owner: istio },
-    title: "Remove failurePolicy in prod only",
     edited: { "prod/kustomization.yaml": "path: /webhooks/0/failurePolicy" },
   },
   {
     name: "chart-value",
     files: { ...chart(guardedDeployment, randomSecret), ...release("web/**") },
     ...{ opened: "web/templates/web.yaml", deploy: byHelm("web"), inputs: "--helm web --release web" },
-    title: "Leave replicas to the autoscaler: set autoscaling.enabled",
     edited: { "web/values.yaml": "enabled: true" },
   },
   {
     name: "chart-template",
     files: { ...chart(guardedDeployment, furtherObject), ...release("web/**") },
     ...{ opened: "web/values.yaml", deploy: byHelm("web"), inputs: "--helm web --release web" },
-    title: "Leave replicas to the autoscaler: edit the template",
     edited: { "web/templates/web.yaml": "spec:\n  selector:", "web/values.yaml": "autoscaling:" },
   },
   {
     name: "chart-two-files",
     files: { ...chart(deployment(replicasLine)), ...release("web/**", "prod.yaml") },
     ...{ opened: "prod.yaml", deploy: byHelm("web -f prod.yaml"), inputs: "--helm web --release web --values prod.yaml" },
-    title: "Leave replicas to the autoscaler: edit the template",
     edited: { "prod.yaml": "omitReplicas: true", "web/templates/web.yaml": `{{- if not $.Values.omitReplicas }}\n${replicasLine}` },
     unaffected: ["helm4", "template web web"],
   },
@@ -241,28 +233,24 @@ const setups: readonly Setup[] = [
     name: "release-value",
     files: { ...chart(guardedDeployment), "app.yaml": helmRelease(driftDetection) },
     ...inHelmRelease,
-    title: "Leave replicas to the autoscaler: set autoscaling.enabled",
     edited: { "app.yaml": ignoreRule },
   },
   {
     name: "release-post-renderer",
     files: { ...chart(guardedDeployment, furtherObject), "app.yaml": helmRelease("") },
     ...inHelmRelease,
-    title: "Leave replicas to the autoscaler: add a post-renderer",
     edited: { "app.yaml": "postRenderers:" },
   },
   {
     name: "flux",
     files: { ...overlays(deployment("  replicas: 1"), replicasEntry), "app.yaml": fluxKustomization },
     ...{ ...overlay, deploy: byFlux, inputs: "-f app.yaml" },
-    title: "Remove replicas in web only",
     edited: { "prod/kustomization.yaml": "replicas: null" },
   },
   {
     name: "argo",
     files: { ...overlays(deployment("  replicas: 1"), replicasEntry), "app.yaml": application },
     ...{ ...overlay, deploy: byArgo, inputs: "-f app.yaml" },
-    title: "Remove replicas in web only",
     edited: { "prod/kustomization.yaml": "replicas: null" },
   },
 ];
@@ -282,8 +270,8 @@ const runCommand = (line: string, root: string, namespace: string) =>
     variables: createEnvironment() as Files,
   });
 
-/** Opens a file, and returns the quick fixes of its finding about another manager's field, and the fixes that the preview offers. */
-async function listFixes(root: string, name: string, namespace: string, apply = {}) {
+/** Opens a file, and returns the first resolution of its contested field. */
+async function findFirstResolution(root: string, name: string, namespace: string, apply = {}): Promise<MenuEntry> {
   const session = openSession({
     settings: readSettings({ apply, cluster: { connect: "auto", kubeconfig: cluster.kubeconfig, namespace } }),
     disk: { roots: [root], liveGlobs: [] },
@@ -298,17 +286,11 @@ async function listFixes(root: string, name: string, namespace: string, apply = 
   await session.getDiagnostics(file);
   await session.waitForLiveReads(file);
   const finding = (await session.getDiagnostics(file)).find(({ code }) => code === "apply-conflict" || code === "takes-over");
-  expect(finding).toBeDefined();
-  const plannedFindings = (await session.getPlans(file, { fixes: true })).flatMap(({ objects }) =>
-    objects.flatMap(({ findings }) => findings),
-  );
-  return {
-    fixes: finding === undefined ? [] : await session.fixesAt(file, finding.range),
-    previewFixes: plannedFindings.find(({ code }) => code === finding?.code)?.fixes ?? [],
-  };
+  const resolutions = await listResolutions(session, file, finding ?? expect.unreachable());
+  return resolutions[0] ?? expect.unreachable();
 }
 
-function writeFix(openedFile: string, { otherFile, edits, furtherFiles = [] }: FileFix): void {
+function writeFix(openedFile: string, { otherFile, edits, furtherFiles = [] }: MenuEntry): void {
   for (const file of [{ path: otherFile?.path ?? openedFile, edits }, ...furtherFiles])
     writeFileSync(file.path, applyEdits(readFileSync(file.path, "utf8"), file.edits));
 }
@@ -316,7 +298,7 @@ function writeFix(openedFile: string, { otherFile, edits, furtherFiles = [] }: F
 test.each(setups)(
   "$name",
   { timeout: 180_000 },
-  async ({ name, opened, deploy, inputs, title, edited, owner = autoscaler, unaffected, ...setup }) => {
+  async ({ name, opened, deploy, inputs, edited, owner = autoscaler, unaffected, ...setup }) => {
     const [namespace, emptyNamespace] = [`leave-${name}`, `leave-${name}-new`];
     await Promise.all([namespace, emptyNamespace].map((created) => kubectl(`create namespace ${created}`)));
     const files = withNamespace(setup.files, namespace);
@@ -326,15 +308,13 @@ test.each(setups)(
     await deploy(programs(root), namespace, root);
     await owner.write(namespace, 0);
 
-    const { fixes, previewFixes } = await listFixes(
+    const fix = await findFirstResolution(
       root,
       opened,
       namespace,
       deploy === byHelmRelease ? { manager: "helm", with: "server-side" } : {},
     );
-    const [fix] = fixes;
-    expect([fix?.title, previewFixes[0]?.title]).toEqual([title, title]);
-    if (fix === undefined) return;
+    expect(fix.id).toBe("leave");
     writeFix(path.join(root, opened), fix);
     const fixedFiles = readFiles(root, files);
     expect(
@@ -387,8 +367,8 @@ test.each([
   await deploy(namespace);
   await server.write(namespace, 0);
   expect((await runCommand("check --helm web --release web", root, namespace)).stdout).toContain("inside {{- if .Release.IsInstall }}");
-  const [fix = expect.unreachable()] = (await listFixes(root, "web/templates/web.yaml", namespace)).fixes;
-  expect(fix.title).toBe("Change the template: render failurePolicy on install only");
+  const fix = await findFirstResolution(root, "web/templates/web.yaml", namespace);
+  expect(fix.resolution?.editTexts).toEqual([expect.stringContaining("inside {{- if .Release.IsInstall }}")]);
   writeFix(path.join(root, "web/templates/web.yaml"), fix);
   expect([await deploy(namespace), await deploy(namespace), await deploy(`${namespace}-new`)]).toEqual(["Fail", "Fail", "Ignore"]);
 });

@@ -2,6 +2,7 @@
  * A repository of overlays, applied by the real `kubectl apply -k`: unmodified it has no findings; a manual edit is reported at
  * the line that sets the field, in whichever file; and after each fix the server accepts the apply.
  */
+
 import { cpSync, readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
@@ -12,9 +13,10 @@ import { createCluster } from "../../server/io/cluster/cluster.ts";
 import { createWorkspaceFiles } from "../../server/io/files/files.ts";
 import { createCatalog } from "../../server/repository/catalog/catalog.ts";
 import { listKustomizationFiles } from "../../server/repository/catalog/renderings.ts";
-import type { FileFinding, FileFix } from "../../server/unit/types/findings.ts";
+import type { FileFinding } from "../../server/unit/types/findings.ts";
 import { applied } from "../support/check.ts";
 import { folderWith } from "../support/folder.ts";
+import { findApplyLine, listMenu, type MenuEntry } from "../support/menu.ts";
 import { waitForCrd } from "./play.ts";
 import type { ProgramResult } from "./runProgram.ts";
 import { sharedServer } from "./sharedServer.ts";
@@ -26,7 +28,7 @@ interface HandEdit {
   readonly kubectl: string;
   /** The line of the finding. */
   readonly at: string;
-  /** The titles of the fixes that change the file. */
+  /** The intents of the resolutions that edit files. */
   readonly fixes: readonly string[];
 }
 
@@ -38,57 +40,53 @@ const overlays: Readonly<Record<string, readonly HandEdit[]>> = {
     {
       kubectl: "scale deployment/dev-store --replicas=4",
       at: "overlays/dev/kustomization.yaml: count: 1",
-      fixes: ["Use the live value 4"],
+      fixes: ["take-theirs"],
     },
     {
       kubectl: "set image deployment/dev-store web=localhost:5000/store:v9",
       at: "overlays/dev/kustomization.yaml: newTag: latest",
-      fixes: ["Use the live value …:v9"],
+      fixes: ["take-theirs"],
     },
     {
       kubectl: "set image deployment/dev-store cache=registry.example.org/cache:8",
       at: "base/store.yaml: image: registry.example.org/cache:7",
-      fixes: ["Use the live containers[cache].image in overlays/dev only", "Use the live value …:8, also for 2 others"],
+      fixes: ["take-theirs"],
     },
     // The annotation is shared by all objects.
     { kubectl: "annotate service/dev-store contact=me --overwrite", at: "overlays/dev/kustomization.yaml: contact: team-store", fixes: [] },
     {
       kubectl: `patch promotion/dev-autumn --type=merge -p {"spec":{"percent":50}}`,
       at: "base/access.yaml: percent: 15",
-      fixes: [
-        "Use the live percent in overlays/dev only",
-        "Use the live value 50, also for 2 others",
-        "Remove percent from the file (50 stays), also for 2 others",
-      ],
+      fixes: ["take-theirs", "leave"],
     },
   ],
   prod: [
     {
       kubectl: scale("store"),
       at: "overlays/prod/bigger.yaml: replicas: 6",
-      fixes: ["Write null for replicas (9 stays; 1 in a new cluster)", "Use the live value 9 (pins a moving value)"],
+      fixes: ["leave", "take-theirs"],
     },
     { kubectl: "set env deployment/store --containers=web MODE=closed", at: "base/access.yaml: host: shop.example.org", fixes: [] },
     {
       kubectl: "set env deployment/store --containers=web REGION=south",
       at: "overlays/prod/bigger.yaml: value: north",
-      fixes: ['Use the live value "south"'],
+      fixes: ["take-theirs"],
     },
     {
       kubectl: "set image deployment/store exporter=registry.example.org/exporter:3",
       at: "components/metrics/kustomization.yaml: image: registry.example.org/exporter:2.1",
-      fixes: ["Use the live value …:3"],
+      fixes: ["take-theirs"],
     },
     {
       kubectl: "set resources deployment/store --containers=web --limits=memory=2Gi",
       at: "overlays/prod/bigger.yaml: memory: 1Gi",
-      fixes: ['Use the live value "2Gi"'],
+      fixes: ["take-theirs"],
     },
     { kubectl: "label service/store stage=test --overwrite", at: "overlays/prod/kustomization.yaml: stage: prod", fixes: [] },
     {
       kubectl: `patch promotion/autumn --type=merge -p {"spec":{"percent":50}}`,
       at: "overlays/prod/kustomization.yaml: value: 5",
-      fixes: ["Use the live value 50"],
+      fixes: ["take-theirs"],
     },
     // Without the list a replacement has no target, and the build fails.
     { kubectl: `patch promotion/autumn --type=merge -p {"spec":{"steps":[]}}`, at: "base/access.yaml: steps:", fixes: [] },
@@ -100,34 +98,34 @@ const overlays: Readonly<Record<string, readonly HandEdit[]>> = {
     {
       kubectl: `patch configmap/store-banner -p {"data":{"TEXT":"closed"}}`,
       at: "overlays/prod/kustomization.yaml: - TEXT=welcome",
-      fixes: ['Use the live value "closed"'],
+      fixes: ["take-theirs"],
     },
   ],
   staging: [
     {
       kubectl: "annotate service/store-staging on-call=me --overwrite",
       at: "overlays/staging/transformers.yaml: on-call: nobody",
-      fixes: ['Use the live value "me"'],
+      fixes: ["take-theirs"],
     },
     {
       kubectl: "scale deployment/store-staging --replicas=9",
       at: "overlays/staging/operations.yaml: value: 3",
-      fixes: ["Use the live value 9"],
+      fixes: ["take-theirs"],
     },
     {
       kubectl: "set image deployment/store-staging web=registry.example.org/store:1.6.0",
       at: "overlays/staging/operations.yaml: value: registry.example.org/store:1.5.0-rc1",
-      fixes: ["Use the live value …:1.6.0"],
+      fixes: ["take-theirs"],
     },
     {
       kubectl: "set env deployment/store-staging --containers=web STAGE=test",
       at: "overlays/staging/operations.yaml: value: staging",
-      fixes: ['Use the live value "test"'],
+      fixes: ["take-theirs"],
     },
     {
       kubectl: "set resources deployment/store-staging --containers=web --limits=memory=1Gi",
       at: "overlays/staging/smaller.yaml: memory: 64Mi",
-      fixes: ['Use the live value "1Gi"'],
+      fixes: ["take-theirs"],
     },
   ],
 };
@@ -183,7 +181,8 @@ async function asked<T>(overlay: string, ask: (session: Session, files: readonly
 interface Found {
   readonly file: string;
   readonly finding: FileFinding;
-  readonly fixes: readonly FileFix[];
+  readonly fixes: readonly MenuEntry[];
+  readonly applyLine: string | undefined;
 }
 
 function findings(overlay: string): Promise<readonly Found[]> {
@@ -191,7 +190,12 @@ function findings(overlay: string): Promise<readonly Found[]> {
     const found: Found[] = [];
     for (const file of files) {
       for (const finding of await session.getDiagnostics(file))
-        found.push({ file, finding, fixes: await session.fixesAt(file, finding.range) });
+        found.push({
+          file,
+          finding,
+          fixes: await listMenu(session, file, finding.range),
+          applyLine: await findApplyLine(session, file, finding),
+        });
     }
     return found;
   });
@@ -217,24 +221,18 @@ describe.each(Object.keys(overlays))(
       const refused = await apply(overlay, "--dry-run=server");
       const found = await findings(overlay);
       expect(found.map(lineOf)).toEqual([at]);
-      const offered = found.flatMap((one) =>
-        one.fixes.flatMap((fix) => (fix.edits.length === 0 ? [] : { ...fix, file: fix.otherFile?.path ?? one.file })),
-      );
-      expect.soft(offered.map(({ title }) => title)).toEqual(fixes);
+      const offered = found.flatMap((one) => one.fixes.flatMap((fix) => (fix.edits.length === 0 ? [] : fix)));
+      expect.soft(offered.map(({ id }) => id)).toEqual(fixes);
       expect(refused.stderr).toContain("conflict");
-      for (const { file, edits, title } of offered) {
-        const text = readFileSync(file, "utf8");
-        writeFileSync(file, applied(text, edits));
+      for (const { title, resolution } of offered) {
+        const files = resolution?.files ?? [];
+        for (const file of files) writeFileSync(file.path, applied(file.text, file.edits));
         const after = await apply(overlay, "--dry-run=server");
-        writeFileSync(file, text);
+        for (const file of files) writeFileSync(file.path, file.text);
         expect.soft(after.code, `${title}: ${after.stderr}`).toBe(0);
       }
-      // The alternative is the same apply with force, unless an autoscaler would write its field again.
-      const { copies } = found.flatMap((one) => one.fixes).find((fix) => fix.copies !== undefined) ?? {};
-      expect(copies === undefined).toBe(kubectl.includes("kube-controller-manager"));
-      const forced = await (copies === undefined
-        ? apply(overlay, "--force-conflicts")
-        : cluster.kubectl(copies.trim().split(" ").slice(1)));
+      // The alternative is the same apply with force.
+      const forced = await cluster.kubectl(found[0]?.applyLine?.split(" ").slice(1) ?? expect.unreachable());
       expect(forced.code, forced.stderr).toBe(0);
       expect(await findings(overlay)).toEqual([]);
     });

@@ -1,4 +1,5 @@
 /** Fixes that go into an overlay's patch or a release's values: the real kubectl or Helm fails before them and succeeds after them. */
+
 import { readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { beforeAll, describe, expect, inject, onTestFinished, test } from "vitest";
@@ -7,7 +8,9 @@ import { readSettings } from "../../server/editor/lsp/editorSettings.ts";
 import { openSession } from "../../server/editor/session/openSession.ts";
 import { createCluster } from "../../server/io/cluster/cluster.ts";
 import { applyEdits } from "../../shared/manifest/applyEdits.ts";
+import { formatShortFieldPath } from "../../shared/ownership/words.ts";
 import { folderWith } from "../support/folder.ts";
+import { listMenu } from "../support/menu.ts";
 import {
   createLoopbackResolver,
   createSourceEnvironment,
@@ -26,12 +29,12 @@ const readSpec = async (name: string): Promise<unknown> => JSON.parse(await kube
 
 beforeAll(() => kubectl(`create namespace ${namespace}`).then(() => undefined));
 
-/** Opens a file and makes the first fix of each of its errors, until none has one. Returns the titles. */
+/** Opens a file and keeps the live value of each contested field, until none has a way to. Returns what was edited where. */
 async function fixErrors(root: string, name: string, apply = {}, mirrors = {}): Promise<readonly string[]> {
   const env = { ...createSourceEnvironment(path.join(inject("deployers"), "helm4")), KUBECTL_OWNERSHIP_KUBECTL: cluster.kubectlPath };
   const file = path.join(root, name);
-  const titles: string[] = [];
-  while (titles.length < 6) {
+  const edits: string[] = [];
+  while (edits.length < 6) {
     const session = openSession({
       settings: readSettings({ apply, cluster: { connect: "auto", kubeconfig: cluster.kubeconfig, namespace } }),
       disk: { roots: [root], liveGlobs: [] },
@@ -45,14 +48,15 @@ async function fixErrors(root: string, name: string, apply = {}, mirrors = {}): 
     await session.getDiagnostics(file);
     await session.waitForLiveReads(file);
     const findings = (await session.getDiagnostics(file)).filter(({ managers, severity }) => managers.length > 0 && severity !== "hint");
-    const fix = (await Promise.all(findings.map(({ range }) => session.fixesAt(file, range)))).flat().find(({ edits }) => edits.length > 0);
+    const menus = await Promise.all(findings.map(({ range }) => listMenu(session, file, range)));
+    const fix = menus.flat().find(({ id, preferred }) => preferred || id === "take-theirs");
     if (fix === undefined) break;
     const edited = fix.otherFile?.path ?? file;
-    expect(edited.startsWith(root)).toBe(true);
+    expect([edited.startsWith(root), fix.furtherFiles]).toEqual([true, []]);
     writeFileSync(edited, applyEdits(readFileSync(edited, "utf8"), fix.edits));
-    titles.push(fix.title);
+    edits.push(`${fix.id} ${formatShortFieldPath(fix.findings[0]?.path.slice(-1) ?? [])} in ${path.basename(edited)}`);
   }
-  return titles.sort();
+  return edits.sort();
 }
 
 const deployment = (name: string, replicas: string, tag: string, tolerations: string): string => `apiVersion: apps/v1
@@ -74,6 +78,9 @@ spec:
         - name: app
           image: "example.test/app:${tag}"
 `;
+
+const patchesIn = (file: string): readonly string[] =>
+  ["leave replicas", "take-theirs image", "take-theirs tolerations"].map((edit) => `${edit} in ${file}`);
 
 async function changeInCluster(name: string, scaler: string): Promise<unknown> {
   await kubectl(`patch deployment/${name} --subresource=scale --type=merge -p {"spec":{"replicas":5}} --field-manager=${scaler}`);
@@ -102,11 +109,7 @@ test.each([
     const before = await changeInCluster(`${name}-web`, "kube-controller-manager");
     await expect(apply("prod")).rejects.toThrow("3 conflicts");
 
-    expect(await fixErrors(root, "base/web.yaml")).toEqual([
-      "Remove replicas in prod only",
-      "Use the live containers[app].image in prod only",
-      "Use the live tolerations in prod only",
-    ]);
+    expect(await fixErrors(root, "base/web.yaml")).toEqual(patchesIn(inPatchFile ? "web.yaml" : "kustomization.yaml"));
     await apply("prod");
     expect(await readSpec(`${name}-web`)).toEqual(before);
     expect(readFileSync(`${root}/base/web.yaml`, "utf8")).toBe(base);
@@ -134,11 +137,7 @@ test.each(["repository", "file"])(
     const before = await changeInCluster(`${form}-web`, "kube-controller-manager");
     await expect(apply()).rejects.toThrow("3 conflicts");
 
-    expect(await fixErrors(root, "prod/kustomization.yaml", {}, { [site]: files.url })).toEqual([
-      "Remove replicas in prod only",
-      "Use the live containers[app].image in prod only",
-      "Use the live tolerations in prod only",
-    ]);
+    expect(await fixErrors(root, "prod/kustomization.yaml", {}, { [site]: files.url })).toEqual(patchesIn("kustomization.yaml"));
     await apply();
     expect(await readSpec(`${form}-web`)).toEqual(before);
   },
@@ -157,10 +156,7 @@ describe("a chart's default is overridden in the user's values", () => {
     ),
   };
   const local = Object.fromEntries(Object.entries(chart).map(([name, text]) => [`web/${name}`, text]));
-  const titlesIn = (file: string, prefix = ""): readonly string[] =>
-    [`${prefix}image.tag: "1.10"`, `${prefix}replicaCount: 5`, `the live ${prefix}tolerations`]
-      .map((what) => `Set ${what} in ${file}`)
-      .sort();
+  const editsIn = (file: string): readonly string[] => ["image", "replicas", "tolerations"].map((name) => `take-theirs ${name} in ${file}`);
 
   /** `fix` returns Helm's further arguments. */
   async function upgradeAfter(root: string, release: string, folder: string, fix: () => Promise<readonly string[]>): Promise<void> {
@@ -176,7 +172,7 @@ describe("a chart's default is overridden in the user's values", () => {
     const config = `paths:\n- {path: web/**, release: by-file, values: prod.yaml, namespace: ${namespace}}\n`;
     const { root } = folderWith({ ...local, "prod.yaml": "# Production\n", ".field-ownership.yaml": config });
     await upgradeAfter(root, "by-file", "web", async () => {
-      expect(await fixErrors(root, "web/values.yaml")).toEqual(titlesIn("prod.yaml"));
+      expect(await fixErrors(root, "web/values.yaml")).toEqual(editsIn("prod.yaml"));
       return ["--values=prod.yaml"];
     });
   }, 120_000);
@@ -189,7 +185,7 @@ describe("a chart's default is overridden in the user's values", () => {
     });
     await programs(root).must("helm4", ["package", folderWith(chart).root, "-d", "shop/charts"]);
     await upgradeAfter(root, "packed", "shop", async () => {
-      expect(await fixErrors(root, "shop/Chart.yaml")).toEqual(titlesIn("values.yaml", "web."));
+      expect(await fixErrors(root, "shop/Chart.yaml")).toEqual(editsIn("values.yaml"));
       return [];
     });
   }, 120_000);
@@ -226,7 +222,7 @@ describe("a chart's default is overridden in the user's values", () => {
         const { apply, before, fix } = await deploy(release, `helmCharts:\n${entry(`${release}-other`)}${entry(release, options)}`);
         const other = await readSpec(`${release}-other`);
         await expect(apply()).rejects.toThrow("3 conflicts");
-        expect(await fix()).toEqual(titlesIn(file));
+        expect(await fix()).toEqual(editsIn(file));
         await apply();
         expect([await readSpec(release), await readSpec(`${release}-other`)]).toEqual([before, other]);
       },
@@ -236,18 +232,18 @@ describe("a chart's default is overridden in the user's values", () => {
     test("a chart that kustomize has pulled is fixed from the kustomization", async () => {
       const pulled = entry("pulled", "repo: http://127.0.0.1:1\n  version: 1.0.0");
       const { apply, before, fix } = await deploy("pulled", `helmCharts:\n${pulled}`, "app/charts/web-1.0.0");
-      expect(await fix("app/kustomization.yaml")).toEqual(titlesIn("kustomization.yaml"));
+      expect(await fix("app/kustomization.yaml")).toEqual(editsIn("kustomization.yaml"));
       await apply();
       expect(await readSpec("pulled")).toEqual(before);
     }, 120_000);
 
-    test("no override is offered for a list that a patch extends", async () => {
+    test("the other values are overridden beside a list that a patch extends", async () => {
       const patch = JSON.stringify([{ op: "add", path: "/spec/template/spec/tolerations/-", value: { key: "gpu" } }]);
       const { fix } = await deploy(
         "extended",
         `helmCharts:\n${entry("extended")}patches:\n- target: {kind: Deployment}\n  patch: '${patch}'\n`,
       );
-      expect((await fix()).filter((title) => title.startsWith("Set"))).toEqual(titlesIn("kustomization.yaml").slice(0, 2));
+      expect((await fix()).slice(0, 2)).toEqual(editsIn("kustomization.yaml").slice(0, 2));
     }, 120_000);
   });
 
@@ -291,7 +287,7 @@ ${helm}  destination: {namespace: ${namespace}, server: "https://kubernetes.defa
       const { root, write } = folderWith({ "app.yaml": declare(repository.url) });
       await upgradeAfter(root, release, folderWith(chart).root, async () => {
         // Helm stands in for the controller.
-        expect(await fixErrors(root, "app.yaml", { manager: "helm", with: "server-side", force: "off" })).toEqual(titlesIn("app.yaml"));
+        expect(await fixErrors(root, "app.yaml", { manager: "helm", with: "server-side", force: "off" })).toEqual(editsIn("app.yaml"));
         const values = parseAllDocuments(readFileSync(`${root}/app.yaml`, "utf8"))[0]?.getIn(keys);
         return ["--values", write("given.yaml", typeof values === "string" ? values : stringify(values))];
       });

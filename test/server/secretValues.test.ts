@@ -15,6 +15,7 @@ import { createCluster } from "../../server/io/cluster/cluster.ts";
 import { createWorkspaceFiles } from "../../server/io/files/files.ts";
 import { type ApiServer, startApiServer } from "../support/apiServer.ts";
 import { folderWith } from "../support/folder.ts";
+import { listMenu } from "../support/menu.ts";
 import { listObjectReports } from "../support/objectReports.ts";
 import { patientLimits } from "../support/patientLimits.ts";
 import { listSkipped, listSnapshots } from "../support/plans.ts";
@@ -166,7 +167,7 @@ async function shownBy(session: Session, uri: string, text: string): Promise<str
     await session.menuAt(uri, 0),
     await session.getLenses(uri),
     await collectViews(session, uri),
-    (await session.fixesAt(uri, { start: 0, end: text.length })).map(({ title, findings, copies }) => [title, findings, copies]),
+    (await listMenu(session, uri, { start: 0, end: text.length })).map(({ title, findings, copies }) => [title, findings, copies]),
     (await listSnapshots(session, uri)).map((snapshot) => [snapshot.live, snapshot.object.value, snapshot.released]),
   ];
   for (const { index } of text.matchAll(/\b\w/g)) all.push(await session.hoverAt(uri, index));
@@ -233,8 +234,8 @@ test("copied commands for a Secret contain no value", async () => {
   const text = manifests.plain ?? "";
   session.open({ uri: "s.yaml", path: undefined, text, version: 1 });
   await session.waitForLiveReads("s.yaml");
-  const copied = (await session.fixesAt("s.yaml", { start: 0, end: text.length })).filter(({ copies }) => copies !== undefined);
-  expect([...new Set(copied.map(({ id }) => id))].sort()).toEqual(["hand-over", "remove-live"]);
+  const copied = (await listMenu(session, "s.yaml", { start: 0, end: text.length })).filter(({ copies }) => copies !== undefined);
+  expect([...new Set(copied.map(({ id }) => id))].sort()).toEqual(["keep-mine", "take-over"]);
   expectNoValue(JSON.stringify(copied.map(({ title, copies }) => [title, copies])));
   session.dispose();
 });
@@ -251,7 +252,7 @@ test("no fix writes a masked value into a file", async () => {
   const text = externalSecret(`type: b\n      data: {password: ${word}}`);
   session.open({ uri: "e.yaml", path: undefined, text, version: 1 });
   await session.waitForLiveReads("e.yaml");
-  const fixes = await session.fixesAt("e.yaml", { start: 0, end: text.length });
+  const fixes = await listMenu(session, "e.yaml", { start: 0, end: text.length });
   const written = fixes.flatMap(({ edits }) => edits.map(({ newText }) => newText));
   expect(written).toContain("a");
   expect(written.join()).not.toContain("hidden");

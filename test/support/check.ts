@@ -31,7 +31,7 @@ export function checkDiagnostics(source: string): void {
       length: finding.range.end - finding.range.start,
       severity: finding.severity,
       code: finding.code,
-      fixable: offers.length > 0,
+      fixable: offers.length > 0 || Boolean(finding.contested?.offers.length),
       words: wanted !== undefined && withParts(wanted.words).test(finding.message) ? wanted.words : finding.message,
     };
   });
@@ -54,15 +54,6 @@ export function checkFix(source: string, meant: string, after: string): void {
   const offer = offersAt(fixture).find((candidate) => isFix(candidate, meant));
   expect(offer, `offered: ${offersAt(fixture).map(({ id, title }) => `${id} ${title}`)}`).toBeDefined();
   expect(applied(fixture.text, offer?.edits ?? [])).toBe(withFixtureDefaults(after));
-}
-
-/** The title of the fix that turns the manifest into `after`. */
-export function titleOf(source: string, after: string): string {
-  const fixture = readFixture(source);
-  return (
-    offersAt(fixture).find(({ edits }) => edits.length > 0 && applied(fixture.text, edits) === withFixtureDefaults(after))?.title ??
-    "no fix"
-  );
 }
 
 /** The commands that can be copied for the finding at `$0` or the only one, by the ids of their fixes. */
@@ -104,7 +95,7 @@ function findingsOf({ snapshots }: Fixture): { snapshot: Snapshot; finding: Find
   );
 }
 
-function offersAt(fixture: Fixture): readonly OfferedFix[] {
+export function offersAt(fixture: Fixture): readonly OfferedFix[] {
   const lines = createLineIndex(fixture.text);
   const { cursor } = fixture;
   const found = findingsOf(fixture).filter(

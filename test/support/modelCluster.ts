@@ -19,6 +19,7 @@ import { predict } from "../../shared/ownership/predict.ts";
 import { decodeLiveObject } from "../../shared/ownership/snapshot.ts";
 import { liveCluster } from "./cluster.ts";
 import { readFixture } from "./fixture.ts";
+import { listMenu, type MenuEntry } from "./menu.ts";
 import { startSession } from "./session.ts";
 import { kindOf } from "./snapshots.ts";
 
@@ -113,7 +114,7 @@ export class ModelCluster {
         await session.waitForLiveReads(uri);
         return session.getDiagnostics(uri);
       },
-      fixes: ({ range }) => session.fixesAt(uri, range),
+      fixes: ({ range }) => listMenu(session, uri, range),
       fixAll: (isExplicit) => session.getFixAll(uri, isExplicit),
       save(newText) {
         editor.text = newText;
@@ -142,10 +143,10 @@ export interface ModelEditor {
   text: string;
   clipboard: string | undefined;
   findings(): Promise<readonly FileFinding[]>;
-  fixes(finding: FileFinding): Promise<readonly FileFix[]>;
+  fixes(finding: FileFinding): Promise<readonly MenuEntry[]>;
   fixAll(isExplicit: boolean): Promise<FileFix | undefined>;
   save(text: string): void;
-  take(fix: FileFix): void;
+  take(fix: MenuEntry): void;
   openBeside(text: string): Promise<void>;
   close(): void;
 }

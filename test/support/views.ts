@@ -7,7 +7,7 @@ import { buildUnitTree } from "../../server/editor/views/unitTree.ts";
 import { getViewObjectId } from "../../server/unit/plan/viewIds.ts";
 
 export async function collectViews(session: Session, uri: string): Promise<readonly unknown[]> {
-  const plans = await session.getPlans(uri, { states: true, fixes: true, snapshots: true });
+  const plans = await session.getPlans(uri, { states: true, snapshots: true });
   return [
     await session.ownersIn(uri, { start: 0, end: Number.MAX_SAFE_INTEGER }),
     buildPreview(plans, { uri }),

@@ -6,14 +6,12 @@ import { getFinalApplyOutcome } from "../../../shared/ownership/outcome.ts";
 import { getUpToDateLiveObject, type Snapshot } from "../../../shared/ownership/snapshot.ts";
 import { isStoredAs } from "../../../shared/ownership/writes/threeWayMerge.ts";
 import { valueAtPath } from "../../../shared/typed/atPath.ts";
-import type { Outcome } from "../resolutions/simulation.ts";
 import type { FindingToFix, Fix, FixDrawback, OfferedFix } from "./fix.ts";
 import { toForcedSnapshot } from "./simulate.ts";
 import { addRemarkToTitle } from "./titles.ts";
 
 /** The remark for each drawback, in menu order. */
 const remarksByDrawback: Readonly<Record<FixDrawback, string>> = {
-  reverted: "won't last",
   dropsItems: "drops others' items",
   discardsEdit: "undoes your edit",
   pinsValue: "pins a moving value",
@@ -42,29 +40,13 @@ export function mayComeFirst({ snapshot, code }: FindingToFix, { drawback }: Off
   return drawback !== "pinsValue";
 }
 
-/** Whether the fix leaves the field to a manager that keeps writing it. That holds at every later apply, whatever the user typed there. */
-export function leavesFieldToWriter({ resolution }: OfferedFix): boolean {
-  return resolution?.proposal.intent === "leave" && ["rewrites", "controller"].includes(resolution.dispute.habit);
+/** `after` is the snapshot after the fix. */
+export function findDrawback(target: FindingToFix, offer: OfferedFix, after: Snapshot): FixDrawback | undefined {
+  return discardsOwnChange(target, after) ? "discardsEdit" : offer.drawback;
 }
 
-/** `after` is the snapshot after the fix, and `outcome` the simulation of its resolution, if it has one. */
-export function findDrawback(
-  target: FindingToFix,
-  offer: OfferedFix,
-  after: Snapshot,
-  outcome: Outcome | undefined,
-): FixDrawback | undefined {
-  const intent = offer.resolution?.proposal.intent;
-  if (leavesFieldToWriter(offer) || intent === "take-over") return undefined;
-  const isContested = outcome?.nextApply === "contested";
-  if (isContested && intent === "take-theirs") return "pinsValue";
-  if (discardsOwnChange(target, offer, after)) return "discardsEdit";
-  return offer.drawback ?? (isContested ? "reverted" : undefined);
-}
-
-function discardsOwnChange({ snapshot, code, path }: FindingToFix, { resolution }: OfferedFix, after: Snapshot): boolean {
-  if (resolution === undefined ? !codesOfDifferingValues.includes(code) : ["keep-mine", "merge"].includes(resolution.proposal.intent))
-    return false;
+function discardsOwnChange({ snapshot, code, path }: FindingToFix, after: Snapshot): boolean {
+  if (!codesOfDifferingValues.includes(code)) return false;
   const { type } = snapshot.kind;
   const live = valueAtPath(getUpToDateLiveObject(snapshot.live), path, type);
   const sent = valueAtPath(snapshot.object.value, path, type);

@@ -1,11 +1,11 @@
 /** The quick fix interface: given a finding, a provider proposes fixes that resolve it. */
 
 import type { FieldPath } from "../../../shared/fieldpath/pathElement.ts";
+import type { Intent } from "../../../shared/intents.ts";
 import type { FieldRemoval } from "../../../shared/manifest/dropFields.ts";
 import type { TextEdit } from "../../../shared/manifest/model.ts";
 import type { FieldValueWrite } from "../../../shared/manifest/writeValues.ts";
 import type { Snapshot } from "../../../shared/ownership/snapshot.ts";
-import type { Dispute, Proposal } from "../resolutions/model.ts";
 
 /** The input of a provider: a finding, identified by its data rather than its position, and the current snapshot. */
 export interface FindingToFix {
@@ -33,11 +33,8 @@ export interface SavedFile {
   readonly objects: readonly Snapshot[];
 }
 
-/**
- * Why a user might regret a fix. `reverted`: another manager undoes it. `dropsItems`: items of other managers are lost for good.
- * `pinsValue`: it writes a value that a controller moves.
- */
-export type FixDrawback = "reverted" | "dropsItems" | "discardsEdit" | "pinsValue";
+/** Why a user might regret a fix. `dropsItems`: items of other managers are lost for good. `pinsValue`: it writes a value that a controller moves. */
+export type FixDrawback = "dropsItems" | "discardsEdit" | "pinsValue";
 
 /** One way to resolve a finding, from the provider to every output. `PlanFix` and `FileFix` add which files it edits. */
 export interface Fix {
@@ -45,8 +42,6 @@ export interface Fix {
   readonly id: string;
   /** At most 60 characters (see titles.ts). It states whether the fix edits the file or copies a command. */
   readonly title: string;
-  /** The consequences of the fix, shown in parentheses in the title as far as they fit. */
-  readonly remarks?: readonly string[];
   /** The title without its remarks. */
   readonly shortTitle?: string;
   /** The link text in the field's hover; absent if the fix belongs only in menus. */
@@ -59,14 +54,10 @@ export interface Fix {
   readonly edits: readonly TextEdit[];
   /** A command or flag that the fix copies for the user to run. With edits, it must run before the next apply. */
   readonly copies?: string | undefined;
-  /** Set if the edited file serves other units too. */
-  readonly isShared?: true;
-  /** Why no edit can be made safely. Choosing the fix only shows this sentence. */
-  readonly refusal?: string;
 }
 
 /** A fix as a provider states it: it edits the document, removes fields from it, or has a command for the user to copy. */
-export type FixProposal = Pick<Fix, "title" | "remarks" | "shortTitle" | "link" | "drawback"> &
+export type FixProposal = Pick<Fix, "title" | "shortTitle" | "link" | "drawback"> &
   Partial<Pick<Fix, "preferred" | "edits">> &
   FixMechanics &
   (NoCommand | ModelledCommand);
@@ -87,8 +78,6 @@ interface ModelledCommand {
 interface FixMechanics {
   /** Preferred on explicit request, but never applied automatically on save. */
   readonly isSkippedOnSave?: boolean;
-  /** Set if the fix is printed from a resolution, whose simulation then judges it. */
-  readonly resolution?: FixResolution | undefined;
   /** The fix only declares how or whether the object is applied, so new findings after it do not count as caused by it. */
   readonly isDeclarationOnly?: true;
   /** The fields to remove. The fix is not offered if the text cannot be edited that way. */
@@ -97,25 +86,6 @@ interface FixMechanics {
   readonly writes?: readonly FieldValueWrite[];
   /** All findings that the fix resolves, if there are more than the requested one. */
   readonly resolves?: OfferedFix["resolves"];
-}
-
-/** The ids of the fixes that are printed from resolutions, by what they do. */
-export const resolutionFixIds = {
-  takeOver: "hand-over",
-  keepHandEdit: "keep-hand-edit",
-  addLiveFields: "keep-field",
-  removeLiveFields: "remove-live",
-  merge: "merge-items",
-  useLiveValue: "use-live-value",
-  removeField: "drop-field",
-  keepMine: "keep-mine",
-  force: "force",
-} as const;
-
-export interface FixResolution {
-  readonly dispute: Dispute;
-  readonly proposal: Proposal;
-  readonly isRecommended: boolean;
 }
 
 export type IdentifiedProposal = FixProposal & Pick<Fix, "id">;
@@ -131,5 +101,7 @@ export interface FixProvider {
   readonly id: string;
   /** The codes of the findings that its fixes can resolve. */
   readonly findingCodes: readonly string[];
+  /** The resolution that does the same. A contested field that has it gets no such fix. */
+  readonly replacedBy?: Intent;
   propose(target: FindingToFix): FixProposal | readonly FixProposal[];
 }

@@ -6,7 +6,7 @@ import { computeRemovalEdits } from "../../../shared/manifest/dropFields.ts";
 import { rangesTouch } from "../../../shared/manifest/model.ts";
 import type { Snapshot } from "../../../shared/ownership/snapshot.ts";
 import type { FindingToFix, OfferedFix } from "./fix.ts";
-import { proposeFixes } from "./fixes.ts";
+import { proposePreferredFixes } from "./fixes.ts";
 import { causesNewError, simulateEdits } from "./simulate.ts";
 
 type CombinedFix = Pick<OfferedFix, "edits" | "resolves">;
@@ -22,9 +22,7 @@ const maxSimulations = 50;
 /** Combines the preferred fixes that cause no new error; undefined if there are none. `isUserRequested` is false for a fix on save. */
 export function fixAll(targets: readonly FindingToFix[], isUserRequested: boolean): CombinedFix | undefined {
   const chosenFixes = targets.flatMap((target): readonly ChosenFix[] => {
-    const offer = proposeFixes({ ...target, wantsPreferredOnly: true }).find(
-      ({ isSkippedOnSave }) => isUserRequested || isSkippedOnSave !== true,
-    );
+    const offer = proposePreferredFixes(target).find(({ isSkippedOnSave }) => isUserRequested || isSkippedOnSave !== true);
     return offer === undefined || offer.copies !== undefined ? [] : [{ snapshot: target.snapshot, offer }];
   });
   const combinedFix = combineIfSafe(chosenFixes);

@@ -4,25 +4,26 @@
  */
 
 import { computeRemovalEdits } from "../../../shared/manifest/dropFields.ts";
-import { simulateResolution } from "../resolutions/simulation.ts";
-import { withApplyOptions } from "../resolutions/steps.ts";
+import { findDispute } from "../resolutions/dispute.ts";
+import { listProposals } from "../resolutions/proposals.ts";
 import { findNextRunHarm } from "../rules/commands/harm.ts";
 import { declareFieldManager, declarePartialOrComplete } from "./applyAs.ts";
 import { removeServerSetFields } from "./cleanExport.ts";
 import { annotateAsCreateOnly } from "./createOnly.ts";
-import { addDrawbackToTitle, compareByDrawback, findDrawback, leavesFieldToWriter, mayComeFirst } from "./drawbacks.ts";
-import type { FindingToFix, FixProvider, OfferedFix } from "./fix.ts";
+import { addDrawbackToTitle, compareByDrawback, findDrawback, mayComeFirst } from "./drawbacks.ts";
+import type { FindingToFix, FixProvider, IdentifiedProposal, OfferedFix } from "./fix.ts";
 import { forceFirstApply } from "./force.ts";
 import { addLiveFieldsToFile } from "./keepField.ts";
 import { restoreMergeKey } from "./keepItemKey.ts";
 import { buildOrderedWriteEdits } from "./keepLive/writeLiveValue.ts";
 import { mergeManagedFieldsEntry } from "./mergeEntry.ts";
+import { proposePreferredResolution } from "./preferredResolution.ts";
 import { removeDuplicate } from "./removeDuplicate.ts";
 import { removeField } from "./removeField.ts";
 import { renameField } from "./renameField.ts";
-import { proposeResolutionFixes } from "./resolutionFixes.ts";
 import { addOrRemoveQuotes } from "./retypeValue.ts";
 import { breaksObjectCreation, causesNewError, resolvesFinding, simulateEdits } from "./simulate.ts";
+import { skipChartCrds } from "./skipCrds.ts";
 import { useLiveOrder } from "./useLiveOrder.ts";
 import { useLiveValue } from "./useLiveValue.ts";
 import { writeAsStored } from "./writeAsStored.ts";
@@ -44,6 +45,7 @@ export const fixes: readonly FixProvider[] = [
   declareFieldManager,
   declarePartialOrComplete,
   forceFirstApply,
+  skipChartCrds,
 ];
 
 /**
@@ -60,6 +62,11 @@ export function listHoverLinkFixes(target: FindingToFix): readonly OfferedFix[] 
   return workingFixes.length > 0 || linkedOffers.length === 0 ? workingFixes : listSimulatedFixes(target);
 }
 
+/** Like `listSimulatedFixes`, for what is fixed without a menu. */
+export function listPreferredFixes(target: FindingToFix): readonly OfferedFix[] {
+  return selectWorkingFixes(target, proposePreferredFixes(target)).filter(({ preferred }) => preferred);
+}
+
 function selectWorkingFixes(target: FindingToFix, offers: readonly OfferedFix[]): readonly OfferedFix[] {
   const judgedOffers = offers
     .flatMap((offer) => judgeFix(target, offer) ?? [])
@@ -74,28 +81,22 @@ interface JudgedFix {
 }
 
 function rankFix({ offer, endsFinding }: JudgedFix): number {
-  if (!endsFinding) return 4;
-  if (offer.preferred) return 0;
-  if (offer.resolution?.isRecommended) return 1;
-  return leavesFieldToWriter(offer) ? 2 : 3;
+  if (!endsFinding) return 2;
+  return offer.preferred ? 0 : 1;
 }
 
 /** Simulates a fix, and adds its drawback. Undefined if it does harm in this cluster or in an empty one. */
 function judgeFix(target: FindingToFix, offer: OfferedFix): JudgedFix | undefined {
   const { snapshot, simulate = (before, edits) => simulateEdits([before], edits)?.[0] } = target;
-  const { resolution } = offer;
   if (offer.isDeclarationOnly) return { offer, endsFinding: true };
-  const fixed = offer.afterCommand === undefined ? simulate(snapshot, offer.edits) : offer.afterCommand();
-  const after = fixed !== undefined && offer.copies === undefined ? withApplyOptions(fixed, resolution?.proposal.options ?? []) : fixed;
+  const after = offer.afterCommand === undefined ? simulate(snapshot, offer.edits) : offer.afterCommand();
   if (after === undefined || causesNewError(snapshot, after)) return undefined;
   if (offer.copies !== undefined && findNextRunHarm(snapshot, after) !== undefined) return undefined;
-  const outcome = resolution && simulateResolution(resolution.dispute, resolution.proposal, after);
-  if (outcome !== undefined && "failure" in outcome) return undefined;
   // An unknown field is needed on no cluster, and hides what else the file lacks.
   const removesKnownField = offer.fieldRemovals !== undefined && target.code !== "unknown-field";
-  if (outcome === undefined && removesKnownField && breaksObjectCreation(snapshot, after)) return undefined;
+  if (removesKnownField && breaksObjectCreation(snapshot, after)) return undefined;
   const endsFinding = resolvesFinding(snapshot, after, target);
-  const drawback = findDrawback(target, offer, after, outcome);
+  const drawback = findDrawback(target, offer, after);
   if (drawback === undefined) return { offer, endsFinding };
   const title = addDrawbackToTitle(offer, drawback);
   const shortTitle = addDrawbackToTitle({ title: offer.shortTitle ?? offer.title }, drawback);
@@ -105,15 +106,32 @@ function judgeFix(target: FindingToFix, offer: OfferedFix): JudgedFix | undefine
   };
 }
 
-/** The fixes of a finding before they are simulated. */
-export function proposeFixes(target: FindingToFix): readonly OfferedFix[] {
-  const { snapshot, code, path, wantsPreferredOnly } = target;
-  const resolutionFixes = proposeResolutionFixes(target);
-  const otherFixes = fixes
-    .filter(({ findingCodes }) => findingCodes.includes(code))
-    .flatMap((fix) => [fix.propose(target)].flat().map((proposal) => ({ ...proposal, id: fix.id })))
-    .filter(({ id }) => !resolutionFixes.some((resolutionFix) => resolutionFix.id === id));
-  return [...otherFixes, ...resolutionFixes].flatMap((proposal): readonly OfferedFix[] => {
+/** The preferred fixes of a finding before they are simulated, with the resolution that is safe to make unasked. */
+export function proposePreferredFixes(finding: FindingToFix): readonly OfferedFix[] {
+  const target: FindingToFix = { ...finding, wantsPreferredOnly: true };
+  const resolution = proposePreferredResolution(target);
+  const offers = proposeFixes(target);
+  return resolution === undefined ? offers : [...offers, ...toOffers(target, [resolution])];
+}
+
+function proposeFixes(target: FindingToFix): readonly OfferedFix[] {
+  const proposals = fixes
+    .filter((fix) => fix.findingCodes.includes(target.code) && !isReplacedByResolution(fix, target))
+    .flatMap((fix) => [fix.propose(target)].flat().map((proposal) => ({ ...proposal, id: fix.id })));
+  return toOffers(target, proposals);
+}
+
+function isReplacedByResolution({ replacedBy }: FixProvider, target: FindingToFix): boolean {
+  if (replacedBy === undefined) return false;
+  const dispute = findDispute(target.snapshot, target);
+  return dispute !== undefined && listProposals(dispute, replacedBy).length > 0;
+}
+
+function toOffers(
+  { snapshot, code, path, wantsPreferredOnly }: FindingToFix,
+  proposals: readonly IdentifiedProposal[],
+): readonly OfferedFix[] {
+  return proposals.flatMap((proposal): readonly OfferedFix[] => {
     const { fieldRemovals, writes, preferred = false } = proposal;
     if (wantsPreferredOnly && !preferred) return [];
     const writeEdits = writes && (buildOrderedWriteEdits(snapshot, writes) ?? []);

@@ -4,12 +4,12 @@ import { isList, isMap, stringAt } from "../../../shared/fieldpath/value.ts";
 import { containsPlaceholder } from "../../../shared/manifest/placeholders.ts";
 import { includesAutoscaler } from "../../../shared/ownership/controllers.ts";
 import { findDroppedFields, isPartialManifest } from "../../../shared/ownership/fields/droppedFields.ts";
-import { getForceConflictsOption, getManagerTool } from "../../../shared/ownership/managers.ts";
+import { getForceConflictsOption } from "../../../shared/ownership/managers.ts";
 import { attributeCollectionChanges, hasOwnChange } from "../../../shared/ownership/mergeBase.ts";
 import { getFinalApplyOutcome } from "../../../shared/ownership/outcome.ts";
 import { assumeNoManagedFields, type FieldConflict, predict } from "../../../shared/ownership/predict.ts";
 import { classifyManager } from "../../../shared/ownership/roles.ts";
-import type { Applier, LiveObject, Snapshot } from "../../../shared/ownership/snapshot.ts";
+import type { LiveObject, Snapshot } from "../../../shared/ownership/snapshot.ts";
 import { shortenDifferingValues } from "../../../shared/ownership/text/differingText.ts";
 import { composeApplyCommand, findCommonKubectlTarget } from "../../../shared/ownership/text/kubectlCommands.ts";
 import { describeForceDamage } from "../rules/advice/force.ts";
@@ -34,8 +34,8 @@ export const forceFirstApply: FixProvider = {
  * contains everything this manager applies to its objects. Never offered against an autoscaler, which would revert the field, nor while any
  * conflict of the apply is an injected value. For a saved live object the context is unknown, so only the flag is offered.
  */
-export function proposeForce({ snapshot, file, listConflictingSnapshots }: FindingToFix, conflict: FieldConflict): readonly FixProposal[] {
-  const { applier, object } = snapshot;
+function proposeForce({ snapshot, file, listConflictingSnapshots }: FindingToFix, conflict: FieldConflict): readonly FixProposal[] {
+  const { applier } = snapshot;
   const forceMethod = applier.decided ? getForceConflictsOption(applier.manager) : undefined;
   if (forceMethod === undefined || includesAutoscaler(snapshot, conflict.managers)) return [];
   const affectedSnapshots = [snapshot, ...((["kubectl", "helm"].includes(forceMethod.tool) && listConflictingSnapshots?.()) || [])];
@@ -45,13 +45,9 @@ export function proposeForce({ snapshot, file, listConflictingSnapshots }: Findi
   const commonProperties = { afterCommand, ...(dropsItems && { drawback: "dropsItems" as const }) };
   const resetsReplicas = affectedSnapshots.some(hasAutoscaledConflict);
   if (forceMethod.tool !== "kubectl") {
-    const isFromKubectl = conflict.managers.every(({ manager }) => getManagerTool(manager) === "kubectl");
-    const skipOffers =
-      forceMethod.tool === "helm" && object.kind === "CustomResourceDefinition" && isFromKubectl ? [proposeSkippingCrds(snapshot)] : [];
-    if (!isForceSafe) return skipOffers;
+    if (!isForceSafe) return [];
     const title = forceTitlesByTool[forceMethod.tool];
     return [
-      ...skipOffers,
       { ...commonProperties, title: resetsReplicas ? addRemarkToTitle([title], "resets replicas") : title, copies: forceMethod.text },
     ];
   }
@@ -136,18 +132,6 @@ function hasAutoscaledConflict(snapshot: Snapshot): boolean {
 function wouldForceDropItems(snapshot: Snapshot, conflict: FieldConflict): boolean {
   const willBeRestored = conflict.managers.every((owner) => classifyManager(snapshot, owner).revertsChanges === "yes");
   return !willBeRestored && (attributeCollectionChanges(snapshot, conflict)?.lacks.length ?? 0) > 0;
-}
-
-/** Offers `--skip-crds`, for a chart whose CRDs were installed with kubectl. */
-function proposeSkippingCrds(snapshot: Snapshot): FixProposal {
-  const applier: Applier = { decided: false, ask: false, candidates: [], isExempt: true, evidence: "--skip-crds" };
-  return {
-    title: "Copy Helm's flag to skip the chart's crds folder",
-    copies: "--skip-crds",
-    afterCommand: () => ({ ...snapshot, applier }),
-    // The object is no longer applied, which no resolution of its field describes.
-    resolution: undefined,
-  };
 }
 
 /** Fix titles for the force options of tools other than kubectl. */

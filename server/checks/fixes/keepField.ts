@@ -36,7 +36,7 @@ export const addLiveFieldsToFile: FixProvider = {
 const defaultAccountTitle = 'Add serviceAccountName: "default" to the file';
 
 /** Builds a title such as "Use the live value (adds replicas: 5)". */
-export function composeAddFieldsTitle(fields: readonly FieldMissingFromFile[], path: FieldPath): string {
+function composeAddFieldsTitle(fields: readonly FieldMissingFromFile[], path: FieldPath): string {
   const [{ path: missingPath, live } = { path, live: null }] = fields;
   if (fields.length > 1) return `${useLiveValueName}s (adds ${formatCount(fields.length, "field")})`;
   const valueSuffix = isList(live) || isMap(live) ? "" : `: ${formatShortValue(live, 14)}`;

@@ -15,6 +15,7 @@ import { fitTextIntoTitle } from "./titles.ts";
 export const mergeManagedFieldsEntry: FixProvider = {
   id: "hand-over",
   findingCodes: ["keeps-field", "invalid-field", "excluded-field"],
+  replacedBy: "take-over",
   propose(target) {
     const { snapshot, wantsPreferredOnly, wantsHoverLinksOnly } = target;
     const retirement = wantsPreferredOnly || wantsHoverLinksOnly ? undefined : findRetirement(target);
@@ -23,7 +24,7 @@ export const mergeManagedFieldsEntry: FixProvider = {
 };
 
 /** Undefined if the retirement has no command, or if that removes values instead of merging entries. */
-export function proposeRetirement(snapshot: Snapshot, retirement: Retirement): FixProposal | undefined {
+function proposeRetirement(snapshot: Snapshot, retirement: Retirement): FixProposal | undefined {
   const command = adviseRetirement(snapshot, retirement)?.command;
   const { step } = retirement;
   if (command === undefined || step?.method !== "merge") return undefined;

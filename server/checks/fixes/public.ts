@@ -3,11 +3,10 @@
 export { exportFixLink, removeServerSetFields } from "./cleanExport.ts";
 export { addDrawbackToTitle, compareByDrawback } from "./drawbacks.ts";
 export type { FindingToFix, Fix, OfferedFix, SavedFile } from "./fix.ts";
-export { resolutionFixIds } from "./fix.ts";
 export { fixAll } from "./fixAll.ts";
-export { listHoverLinkFixes, listSimulatedFixes } from "./fixes.ts";
+export { listHoverLinkFixes, listPreferredFixes, listSimulatedFixes } from "./fixes.ts";
 export { composeForcedKubectlApply } from "./force.ts";
-export { type LiveField, listKeepableHandEdits, type OmittedField, selectLiveFields } from "./keepLive/liveFields.ts";
+export { type LiveField, type OmittedField, selectLiveFields } from "./keepLive/liveFields.ts";
 export { isPathNamed } from "./keepLive/namedPaths.ts";
 export {
   buildLiveValueEdits,
@@ -20,7 +19,6 @@ export {
   withLiveValue,
 } from "./keepLive/writeLiveValue.ts";
 export {
-  dropsLastingEdit,
   findResetPrevention,
   getInitialReplicas,
   keepsLiveValue,
@@ -31,8 +29,9 @@ export {
   type OwnedField,
   withoutManifestFields,
 } from "./leaveField.ts";
+export { leaveFieldId } from "./preferredResolution.ts";
 export { breaksObjectCreation, causesNewError, causesNewFailure, simulateEdits } from "./simulate.ts";
 export { computeTextEdits } from "./textEdits.ts";
-export { addRemarkToTitle, droppedEditRemark, fitFieldIntoTitle, fitTextIntoTitle, maxTitleLength } from "./titles.ts";
+export { addRemarkToTitle, fitFieldIntoTitle, fitTextIntoTitle, maxTitleLength } from "./titles.ts";
 export { isExportedFromCluster } from "./unowned/candidates.ts";
 export { describeWhatNewClusterLacks, findUnownedFields, type UnownedField } from "./unowned/unownedFields.ts";

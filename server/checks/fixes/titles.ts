@@ -6,8 +6,6 @@ import { shortenDifferingValues } from "../../../shared/ownership/text/differing
 import { formatShortFieldPath, formatShortValue, truncate } from "../../../shared/ownership/words.ts";
 
 export const maxTitleLength = 60;
-/** Ends the title of a fix that leaves a field to a controller, if the user has just edited that field. */
-export const droppedEditRemark = " (drops your edit)";
 
 /**
  * Builds a title with the longest suffix of the field name that fits: "livenessProbe.initialDelaySeconds". If the full name fits, `remarks`

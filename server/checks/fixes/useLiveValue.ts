@@ -23,6 +23,7 @@ export const useLiveValueName = "Use the live value";
 export const useLiveValue: FixProvider = {
   id: "use-live-value",
   findingCodes: ["immutable-field", "spelling", "image-rollback"],
+  replacedBy: "take-theirs",
   propose({ snapshot, code, path, wantsPreferredOnly }) {
     const change = findLiveAndSentValues(snapshot, code, path);
     if (change?.live === undefined || change.live === null || change.sent === undefined || snapshot.object.kind === "Secret") return [];
@@ -53,7 +54,7 @@ function leavesMountWithoutClaim({ object, live }: Snapshot, path: FieldPath): b
 }
 
 /** Builds a title such as "Use the live value …:1.4.1" or "Use the live value of tolerations (adds dedicated)". */
-export function composeLiveValueTitle(path: FieldPath, liveValue: Value, sentValue: Value, isEquivalent = false): string {
+function composeLiveValueTitle(path: FieldPath, liveValue: Value, sentValue: Value, isEquivalent = false): string {
   const remark = isEquivalent ? " (equivalent)" : "";
   if (!isMap(liveValue) && !isList(liveValue))
     return fitValueIntoTitle(liveValue, sentValue, (value) => `${useLiveValueName} ${value}${remark}`);

@@ -13,7 +13,6 @@ import { isAppliersSecondaryEntry, isEntryOfApplier } from "../../../shared/owne
 import { classifyManager, listUnknownManagers } from "../../../shared/ownership/roles.ts";
 import { compareCollections, describeItemsOrKeys, explainEquivalentValues } from "../../../shared/ownership/text/changeText.ts";
 import { capitalize, formatList, formatOwnerNames, formatShortValue } from "../../../shared/ownership/words.ts";
-import { droppedEditRemark } from "../fixes/titles.ts";
 import { isFromChart } from "../rules/advice/charts.ts";
 import { describeForceDamage, isInjectedValue } from "../rules/advice/force.ts";
 import { adviseNarrowingIgnoreRule, adviseOnIgnoreRule } from "../rules/advice/ignoreRule.ts";
@@ -30,6 +29,8 @@ import { describeContestedField } from "./offers.ts";
 import { findForceObstacle, findFormerManagerName, listProposals } from "./proposals.ts";
 import { orderIntents, recommendIntent } from "./recommendation.ts";
 import { describeOption, planCommands } from "./steps.ts";
+
+const droppedEditRemark = " (drops your edit)";
 
 /** What the place of the field, or a trial of the steps, adds to the wording. */
 export interface AdviceContext {

@@ -3,6 +3,7 @@
 import { printPath } from "../../../shared/fieldpath/printPath.ts";
 import { isCollection, stringAt } from "../../../shared/fieldpath/value.ts";
 import { type ContestedField, type Intent, labelIntent, type Offer } from "../../../shared/intents.ts";
+import { getManagerRole } from "../../../shared/ownership/roles.ts";
 import { getUpToDateLiveObject, isSimulated } from "../../../shared/ownership/snapshot.ts";
 import { shortenDifferingValues } from "../../../shared/ownership/text/differingText.ts";
 import { formatCount, formatOwnerNames } from "../../../shared/ownership/words.ts";
@@ -45,6 +46,8 @@ function onlyEditsFiles({ writes, leaving, liveChange, options, resetsOnce }: Pr
 function composeTitle(dispute: Dispute, proposal: Proposal, isRecommended: boolean): string {
   const { snapshot, field, leftovers } = dispute;
   const label = labelIntent(proposal.intent);
+  if (proposal.intent === "take-over" && field.managers.every((owner) => getManagerRole(snapshot, owner) === "own"))
+    return `${label}: merge this file's old entry`;
   if (proposal.intent === "take-over")
     return fitTextIntoTitle(formatOwnerNames(snapshot, field.managers), (names) => `${label} from ${names}`);
   const compose = (name: string): string => `${label}: ${describeStep(dispute, proposal, name, isRecommended)}`;

@@ -145,10 +145,10 @@ async function renderAndPlan(planner: Planner, selection: UnitSelection, options
 
 /**
  * Creates the test of whether a finding about a whole object is already at that object's `kind`, where tracing would put it too. On a
- * cluster without their CRDs, most units have no other finding. Fixes and states need the other fields as well.
+ * cluster without their CRDs, most units have no other finding. States need the other fields as well.
  */
-function createKindFindingTest({ rendering }: RenderedUnit, { fixes, states }: PlanOptions): (finding: PlanFinding) => boolean {
-  if (fixes || states) return () => false;
+function createKindFindingTest({ rendering }: RenderedUnit, { states }: PlanOptions): (finding: PlanFinding) => boolean {
+  if (states) return () => false;
   const kindPositions = new Set(
     rendering.objects.flatMap(({ sources }) => {
       const source = sources.get("/kind");

@@ -7,7 +7,7 @@ import type { ChooseRoleParams, DocumentPositionParams } from "../../../shared/m
 import { chooseRoleCommand } from "../../../shared/messages.ts";
 import { formatCount, toSanitizedLine } from "../../../shared/ownership/words.ts";
 import { type ReviewScope, reviewCommand } from "../../../shared/protocol/review.ts";
-import { fitTextIntoTitle, resolutionFixIds } from "../../checks/fixes/public.ts";
+import { fitTextIntoTitle } from "../../checks/fixes/public.ts";
 import { maxExportLength } from "../../unit/queries/public.ts";
 import type { FileFinding, FileFix, UnownedFieldRemoval } from "../../unit/types/public.ts";
 import type { Session } from "../session/model.ts";
@@ -57,8 +57,7 @@ export function handleCodeActions(context: LspHandlerContext): void {
     const offered = await listOfferActions(context, session, document, params);
     const roleActions = clientAbilities.isOwnExtension ? toRoleActions(offered.findings, { uri, position: params.range.start }) : [];
     const otherFixes = (await session.fixesAt(uri, range))
-      .filter((fix) => !isReplacedByOffers(fix))
-      .filter(({ copies, refusal }) => (copies ?? refusal) === undefined || clientAbilities.isOwnExtension)
+      .filter(({ copies }) => copies === undefined || clientAbilities.isOwnExtension)
       .filter(({ fileOperations }) => fileOperations === undefined || clientAbilities.supportsFileOperations);
     const toActions = (selected: readonly FileFix[]): readonly CodeAction[] =>
       selected.map((fix) => toCodeAction(document, fix, params.context.diagnostics, clientAbilities));
@@ -116,14 +115,6 @@ export function handleCodeActions(context: LspHandlerContext): void {
   }
 
   connection.onCodeAction((params, token) => answer(token, [], (session) => findActions(session, params)));
-}
-
-const replacedFixIds: readonly string[] = [...Object.values(resolutionFixIds), "leave-field"];
-
-function isReplacedByOffers({ id, findings, copies }: FileFix): boolean {
-  if (findings.length === 0 || findings.some(({ contested }) => contested === undefined)) return false;
-  if (id === "copy-command") return findings.every(({ isFromResolutions }) => isFromResolutions);
-  return replacedFixIds.includes(id) && copies !== "--skip-crds";
 }
 
 /** An export is cleaned, and a loss of data undone, before any single field is decided. */

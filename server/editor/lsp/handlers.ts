@@ -40,7 +40,6 @@ import {
   visibleDocumentsNotification,
   workspaceTrustedNotification,
 } from "../../../shared/messages.ts";
-import { toSanitizedLine } from "../../../shared/ownership/words.ts";
 import { formatStackWithoutMessage } from "../../io/process/safeStack.ts";
 import type { Session } from "../session/model.ts";
 import type { ClientAbilities } from "./abilities.ts";
@@ -239,7 +238,6 @@ export function registerHandlers(
     );
     const document = documents.get(uri);
     if (fix === undefined || document === undefined) return fixOutdatedMessage;
-    if (fix.refusal !== undefined) return toSanitizedLine(fix.refusal);
     const { edit = {} } = toCodeAction(document, fix, [], client);
     const { applied, failureReason } = await connection.workspace.applyEdit({ label: title, edit });
     if (!applied) return failureReason ?? fixOutdatedMessage;

@@ -17,7 +17,8 @@ export function handlePreviews(context: LspHandlerContext): void {
       // A preview that is open already follows the user's typing, and waits for a pause in it.
       isUrgent: target.shown === undefined,
       selectObjectIds: (plans) => selectPreviewObjects(plans, target).map(({ planned }) => getViewObjectId(planned.object)),
-      details: { fixes: true },
+      details: {},
+      followsCluster: true,
     });
   }
 

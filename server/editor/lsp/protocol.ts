@@ -21,7 +21,6 @@ import {
   copyToClipboardCommand,
   type DryRunPlanResponse,
   type DryRunResponse,
-  explainRefusalCommand,
   type PreviewFixesParams,
   type ProjectConfigEditsParams,
   type ProjectConfigEditsResponse,
@@ -124,7 +123,7 @@ export function toCodeAction(
   diagnostics: readonly Diagnostic[],
   client: ClientAbilities,
 ): CodeAction {
-  const { title, copies, refusal } = fix;
+  const { title, copies } = fix;
   const otherUris = listOtherEditedUris(fix);
   const editsOwnFile = fix.otherFile === undefined && fix.edits.length > 0;
   const editedUris = otherUris.length === 0 ? undefined : editsOwnFile ? [document.uri, ...otherUris] : otherUris;
@@ -138,7 +137,6 @@ export function toCodeAction(
     ...((fix.edits.length > 0 || fix.furtherFiles?.length || fix.fileOperations) && toCodeActionEdit(document, fix, client)),
     ...(editedUris !== undefined && client.isOwnExtension && { command: { title, command: saveEditedCommand, arguments: [editedUris] } }),
     ...(copies !== undefined && { command: { title, command: copyToClipboardCommand, arguments: [{ text: copies, ...copyParams }] } }),
-    ...(refusal !== undefined && { command: { title, command: explainRefusalCommand, arguments: [toSanitizedLine(refusal)] } }),
   };
 }
 

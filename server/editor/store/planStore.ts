@@ -57,7 +57,9 @@ export interface DetailsRequest {
   readonly isUrgent: boolean;
   /** Selects the objects that need details, from the plans without any. */
   selectObjectIds(plans: readonly Plan[]): readonly string[];
-  readonly details: Pick<PlanOptions, "fixes" | "locations">;
+  readonly details: Pick<PlanOptions, "locations">;
+  /** Plans a unit of the check anew each time, since the check does not follow the cluster. */
+  readonly followsCluster?: true;
 }
 
 interface StoreSources {
@@ -109,11 +111,16 @@ export function createPlanStore({ session, changes, findOpenText }: StoreSources
   }
 
   /** Plans a unit of the commit again, with details. */
-  async function addDetails(snapshot: PlanSnapshot, plan: Plan, options: PlanOptions, key: string): Promise<readonly Plan[]> {
+  async function addDetails(
+    snapshot: PlanSnapshot,
+    plan: Plan,
+    options: PlanOptions,
+    key: string,
+    followsCluster: boolean,
+  ): Promise<readonly Plan[]> {
     const { id } = plan.unit;
     const isChanged = isOfChanges(snapshot, id);
-    // The check does not follow the cluster, and a preview must.
-    const isKept = isChanged || (options.fixes !== true && isCheckCurrent(snapshot, plan));
+    const isKept = isChanged || (!followsCluster && isCheckCurrent(snapshot, plan));
     const kept = getOrCompute(detailsByPlan, findCommitPlan(snapshot, id) ?? plan, () => new Map<string, Plan>());
     const detailed = (isKept ? kept.get(key) : undefined) ?? (await (isChanged ? changes : check)?.planUnit(id, options));
     if (kept.size >= maxKeptDetailsPerUnit) kept.clear();
@@ -127,7 +134,7 @@ export function createPlanStore({ session, changes, findOpenText }: StoreSources
   }
 
   async function planStanding(snapshot: PlanSnapshot, request: DetailsRequest, filePlans: readonly Plan[]): Promise<readonly Plan[]> {
-    const { target, file, selectObjectIds, details } = request;
+    const { target, file, selectObjectIds, details, followsCluster = false } = request;
     const standingPlans = selectTargetPlans(snapshot, target, file, filePlans);
     const ownPlans = standingPlans.filter((plan) => filePlans.includes(plan));
     const commitPlans: Plan[] = [];
@@ -141,7 +148,7 @@ export function createPlanStore({ session, changes, findOpenText }: StoreSources
       detailsFor: ({ object }) => objectIds.has(getViewObjectId(object)),
     };
     const key = JSON.stringify([details, ...objectIds]);
-    const detailedPlans = (await Promise.all(commitPlans.map((plan) => addDetails(snapshot, plan, options, key)))).flat();
+    const detailedPlans = (await Promise.all(commitPlans.map((plan) => addDetails(snapshot, plan, options, key, followsCluster)))).flat();
     const detailedFilePlans = ownPlans.length === 0 ? [] : await session.getPlans(target.uri, options);
     return [
       ...(target.unit === undefined ? selectFilePlans(detailedPlans, file) : detailedPlans),

@@ -1,5 +1,6 @@
 /** Offers the commands of findings as copy actions, since a message in the editor cannot be copied in parts. */
 import { type Range, rangesTouch } from "../../../shared/manifest/model.ts";
+import { getStandaloneCommand } from "../../../shared/ownership/finding.ts";
 import { compareByDrawback } from "../../checks/fixes/public.ts";
 import type { OpenFile } from "../openFiles/openFile.ts";
 import type { FileFinding, FileFix, ObjectFinding } from "../types/findings.ts";
@@ -20,7 +21,7 @@ export function addCopyCommandFixes(
   if (parts.some(({ lastValidParse }) => lastValidParse != null)) return fixes;
   const copiedLines = new Set(fixes.map(({ copies }) => copies));
   const copyFixes = findings.flatMap((finding): readonly FileFix[] => {
-    const { command } = finding;
+    const command = getStandaloneCommand(finding);
     if (command === undefined || !rangesTouch(finding.range, range) || copiedLines.has(command.line)) return [];
     copiedLines.add(command.line);
     const title = `Copy command to ${command.purpose}`;

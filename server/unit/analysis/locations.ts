@@ -53,7 +53,6 @@ export function locateFix(
     id: offer.id,
     title: offer.title,
     ...(offer.link !== undefined && { link: offer.link }),
-    ...(offer.remarks !== undefined && { remarks: offer.remarks }),
     ...(offer.shortTitle !== undefined && { shortTitle: offer.shortTitle }),
     ...(offer.drawback !== undefined && { drawback: offer.drawback }),
     preferred: offer.preferred,

@@ -1,12 +1,9 @@
 /** Assembles a plan from fragments. Each file or rendering of a unit contributes one fragment. */
-import type { Range } from "../../../shared/manifest/model.ts";
 import { findForceDamage } from "../../checks/rules/public.ts";
 import type { ApplyUnit } from "../../repository/deployers/public.ts";
 import type { FileAnalyzer } from "../analysis/analysis.ts";
 import type { SnapshotDependencies } from "../analysis/snapshots.ts";
-import type { UnitBuild } from "../builds/builds.ts";
 import type { LocatedObject, OpenFile } from "../openFiles/openFile.ts";
-import type { FileFix, PlanFix } from "../types/findings.ts";
 import type { DryRunReport, Plan, PredictedUnit } from "../types/plan.ts";
 import { createSourceTexts } from "./sourceTexts.ts";
 
@@ -21,8 +18,6 @@ export interface PlanContext {
   readonly sources: SnapshotDependencies;
   /** Returns the open file with this path and text, or else creates a detached file that is not part of the session. */
   fileAt(path: string, text: string): OpenFile;
-  /** The quick fixes in a range of a file; `build`: the rendered unit that the file is an input of. */
-  fixesAt(file: OpenFile, range: Range, build?: UnitBuild): readonly FileFix[];
   getDryRun(object: LocatedObject): DryRunReport | undefined;
 }
 
@@ -46,11 +41,4 @@ export function assemblePlan(unit: ApplyUnit, fragments: readonly PlanFragment[]
 /** The name by which a plan refers to a file. */
 export function getPlanFileName({ path, uri }: Pick<OpenFile, "path" | "uri">): string {
   return path ?? uri;
-}
-
-/** Selects the fixes for the finding with this `code` from all fixes at its range, since other findings may share that range. */
-export function selectFixesForFinding(fixes: readonly FileFix[], code: string, file: string): readonly PlanFix[] {
-  return fixes
-    .filter(({ findings }) => findings.length === 0 || findings.some((finding) => finding.code === code))
-    .map(({ findings: _findings, version: _version, otherFile, ...fix }) => ({ ...fix, file: otherFile?.path ?? file }));
 }

@@ -22,7 +22,7 @@ import { locateObjectSource, mapFindingToSource } from "../builds/sourceLocation
 import { createUnitFinding, listUnitFindings } from "../builds/unitFindings.ts";
 import type { UnitFinding } from "../types/findings.ts";
 import type { Gap, Plan, PlannedObject, PlanOptions, RuleSettings } from "../types/plan.ts";
-import { type PlanContext, type PlanFragment, selectFixesForFinding } from "./fragment.ts";
+import type { PlanContext, PlanFragment } from "./fragment.ts";
 import { planChartCrds } from "./planChartCrds.ts";
 import { planFile } from "./planFile.ts";
 
@@ -37,10 +37,6 @@ export function planUnitRendering(context: PlanContext, build: UnitBuild, option
       return source && toSourceLocation(source);
     },
     locateFinding: (finding) => mapFindingToSource(context.analysis, build, finding),
-    listFixes({ file, range, code }) {
-      const text = files.get(file);
-      return text === undefined ? [] : selectFixesForFinding(context.fixesAt(context.fileAt(file, text), range, build), code, file);
-    },
   });
   const plannedObjects = withHookActions(context, build, fragment.objects ?? []);
   const members = plannedObjects.filter(({ hook }) => hook === undefined);

@@ -9,11 +9,11 @@ import type { SourceLocation } from "../../repository/deployers/public.ts";
 import { explainUncompared } from "../analysis/hooks.ts";
 import { locateDocumentFindings } from "../analysis/locations.ts";
 import type { LocatedObject, OpenFile } from "../openFiles/openFile.ts";
-import type { FileFinding, ObjectFinding, PlanFinding, PlanFix } from "../types/findings.ts";
+import type { FileFinding, ObjectFinding, PlanFinding } from "../types/findings.ts";
 import type { Gap, ObjectOutcome, PlannedObject, PlanOptions } from "../types/plan.ts";
 import type { SkippedDocument } from "../types/session.ts";
 import { losesData } from "./dataLoss.ts";
-import { getPlanFileName, type PlanContext, type PlanFragment, selectFixesForFinding } from "./fragment.ts";
+import { getPlanFileName, type PlanContext, type PlanFragment } from "./fragment.ts";
 import { recallOutline, rememberOutline } from "./outlineCache.ts";
 import { listSkippedDocuments } from "./skipping.ts";
 import { predictBeforeAfterStates } from "./states.ts";
@@ -25,7 +25,6 @@ export interface SourceMap {
   locateField(document: number, snapshot: Snapshot, path: FieldPath): SourceLocation | undefined;
   /** Undefined for a finding that is not reported. */
   locateFinding(finding: ObjectFinding<FileFinding>): ObjectFinding<PlanFinding> | undefined;
-  listFixes(finding: ObjectFinding<PlanFinding>): readonly PlanFix[];
 }
 
 export function planFile(
@@ -58,7 +57,6 @@ export function planFile(
     const snapshot = options.states || options.snapshots ? analysis.getSnapshots(file, object.yamlDocument)[object.objectIndex] : undefined;
     return {
       ...plannedObject,
-      ...(options.fixes && { findings: findings.map((finding) => ({ ...finding, fixes: sourceMap.listFixes(finding) })) }),
       ...(snapshot &&
         options.states && { states: predictBeforeAfterStates(snapshot, (path) => sourceMap.locateField(document, snapshot, path)) }),
       ...(snapshot && options.snapshots && { snapshot }),
@@ -175,6 +173,5 @@ function createIdentitySourceMap(context: PlanContext, openFile: OpenFile): Sour
         file: uri === undefined ? file : (context.sources.openFiles.get(uri)?.path ?? uri),
       })),
     }),
-    listFixes: ({ range, code }) => selectFixesForFinding(context.fixesAt(openFile, range), code, file),
   };
 }

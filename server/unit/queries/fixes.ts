@@ -10,18 +10,20 @@ import type { FileFix } from "../types/findings.ts";
 import type { QueryContext } from "./context.ts";
 import { addExportFix } from "./exportFix.ts";
 import type { FixScope } from "./leaveFields.ts";
-import { addRenderedFixes } from "./renderedFixes.ts";
+import { listSettlingFixes } from "./settlingFixes.ts";
 import { listFindingsInSameCluster, listShownFindings } from "./shownFindings.ts";
 
 export async function listQuickFixes(context: QueryContext, file: OpenFile, range: Range): Promise<readonly FileFix[]> {
   const { builds } = context;
+  const { version } = file;
   const ownBuild = builds.getBuild(file);
   const fixes: FileFix[] = [];
   for (const build of [ownBuild, ...listBuilds(builds.listUnits(file), "candidate", "configures")]) {
     const scope = { context, file, build };
     const isSaved = build === ownBuild && (await isUnitSaved(context, file));
-    fixes.push(...(await addRenderedFixes(scope, range, listFixesInScope(scope, range, isSaved))));
+    fixes.push(...listFixesInScope(scope, range, isSaved), ...(await listSettlingFixes(scope, range)));
   }
+  if (file.version !== version) return [];
   const findings = listShownFindings(context, file);
   const menu = await addExportFix(context, file, range, findings, mergeEqualFixes(fixes));
   return addCopyCommandFixes(menu, findings, () => listFindingsInSameCluster(context, file), file, range);
@@ -38,7 +40,7 @@ export function findFixAll({ analysis, builds }: QueryContext, file: OpenFile, i
 function mergeEqualFixes(fixes: readonly FileFix[]): readonly FileFix[] {
   const fixesByKey = new Map<string, FileFix>();
   for (const fix of fixes) {
-    const key = JSON.stringify([fix.title, fix.otherFile?.path, fix.edits, fix.copies, fix.refusal]);
+    const key = JSON.stringify([fix.title, fix.otherFile?.path, fix.edits, fix.copies]);
     const earlierFix = fixesByKey.get(key);
     fixesByKey.set(key, earlierFix === undefined ? fix : { ...earlierFix, findings: [...earlierFix.findings, ...fix.findings] });
   }
@@ -49,7 +51,7 @@ function mergeEqualFixes(fixes: readonly FileFix[]): readonly FileFix[] {
  * Whether a unit's open files match the disk. Returns false without comparing if the unit has no conflict, since only conflict fixes are
  * commands that read the saved files.
  */
-export async function isUnitSaved({ analysis, builds, sources }: QueryContext, file: OpenFile): Promise<boolean> {
+async function isUnitSaved({ analysis, builds, sources }: QueryContext, file: OpenFile): Promise<boolean> {
   const renderedFile = builds.getBuild(file)?.file;
   if (!hasConflict(analysis, renderedFile ?? file)) return false;
   const sourceFiles = renderedFile === undefined ? [file] : builds.listSourceFiles(renderedFile);

@@ -64,7 +64,7 @@ export async function planKeepLiveRewrites(
 const noFile = "";
 
 /** Whether the apply has a new error or loses data once the manifest has the live values. */
-export function breaksApply(snapshot: Snapshot, fields: readonly LiveField[]): boolean {
+function breaksApply(snapshot: Snapshot, fields: readonly LiveField[]): boolean {
   const { object, kind } = snapshot;
   const value = fields.reduce((manifest, field) => withLiveValue(manifest, field, kind.type), object.value);
   return causesNewError(snapshot, { ...snapshot, object: { ...object, value } });

@@ -20,25 +20,12 @@ import { summarize } from "../plan/summary.ts";
 import { toPlan } from "../plan/toPlan.ts";
 import type { DryRunReport, Gap, Plan, PlanOptions, PredictedUnit } from "../types/plan.ts";
 import type { QueryContext } from "./context.ts";
-import { isUnitSaved, listFixesInScope } from "./fixes.ts";
 import { placeAndDecide } from "./placeAndDecide.ts";
-import { addRenderedFixesToObjects } from "./renderedFixes.ts";
 import { resolveUnit } from "./resolutions/resolveUnit.ts";
 import type { PlannedScope } from "./resolutions/unitObjects.ts";
 import { planFileRewrites } from "./rewrites.ts";
 import { findSourceFile } from "./sourceFiles.ts";
 import { createFailedDryRunReport } from "./verifications.ts";
-
-/** Like `planOpenFile`, with the details that the options ask for. */
-export async function planWithDetails(context: QueryContext, file: OpenFile, options: PlanOptions): Promise<readonly Plan[]> {
-  const isSaved = options.fixes === true && (await isUnitSaved(context, file));
-  const plans: Plan[] = [];
-  for (const { plan, build } of planFileUnits(context, file, options, isSaved)) {
-    const objects = options.fixes && (await addRenderedFixesToObjects({ context, file: build?.file ?? file, build }, plan.objects));
-    plans.push(objects ? { ...plan, objects } : plan);
-  }
-  return plans;
-}
 
 /** See `UnitPlanner.planUnit`. */
 export async function planUnit(
@@ -68,8 +55,8 @@ export async function planUnit(
       ? [planFile(planContext, file, options)]
       : planBuildWithDeletions(planContext, build, options)) {
       const scope = { context, file, build };
-      const objects = await addRenderedFixesToObjects(scope, fragment.objects ?? []);
-      fragments.push({ ...fragment, objects });
+      const { objects = [] } = fragment;
+      fragments.push(fragment);
       plannedScopes.push({ scope, objects });
       if (options.links) linked.push(linkObjects(planContext, build?.file ?? file, build, objects));
     }
@@ -93,13 +80,13 @@ export interface PlannedFileUnit extends FileUnit {
 }
 
 /** Plans an up-to-date file: first its own unit, or one unit per candidate overlay, then the units that it configures or declares. */
-export function planOpenFile(context: QueryContext, file: OpenFile): readonly Plan[] {
-  return planFileUnits(context, file, {}, false).map(({ plan }) => plan);
+export function planOpenFile(context: QueryContext, file: OpenFile, options: PlanOptions = {}): readonly Plan[] {
+  return planFileUnits(context, file, options).map(({ plan }) => plan);
 }
 
 /** Like `planOpenFile`, but cheap enough for each keystroke, since no finding of an object is located. */
 export function outlineFileUnits(context: QueryContext, file: OpenFile): readonly PlannedFileUnit[] {
-  const units = planFileUnits(context, file, { objectFindings: false }, false);
+  const units = planFileUnits(context, file, { objectFindings: false });
   return units.map((unit) => (unit.plan.unit.source.kind === "files" ? { ...unit, plan: keepLastAnswer(unit.plan, file) } : unit));
 }
 
@@ -112,9 +99,9 @@ function keepLastAnswer(plan: Plan, { parts }: OpenFile): Plan {
   return summarize([lastAnswer]).outcome === "unchanged" ? plan : lastAnswer;
 }
 
-function planFileUnits(context: QueryContext, file: OpenFile, options: PlanOptions, isSaved: boolean): readonly PlannedFileUnit[] {
+function planFileUnits(context: QueryContext, file: OpenFile, options: PlanOptions): readonly PlannedFileUnit[] {
   const { builds } = context;
-  const planContext = createPlanContext(context, isSaved);
+  const planContext = createPlanContext(context);
   const texts = new Map([[getPlanFileName(file), file.text]]);
   const listedUnits = builds.listUnits(file);
   const plainManifest: FileUnit = { relation: "applies", unit: createSingleFileUnit(getPlanFileName(file)) };
@@ -158,15 +145,12 @@ function planBuildWithDeletions(planContext: PlanContext, build: UnitBuild, opti
   return [planUnitRendering(planContext, build, options), planDeletions(planContext, build.file, build.rendering.files, options)];
 }
 
-/** Creates the planning context. `isSaved` means that the open texts match the disk, so a fix may be a command that reads the files. */
-export function createPlanContext(context: QueryContext, isSaved = false): PlanContext {
+export function createPlanContext(context: QueryContext): PlanContext {
   const { analysis, sources, verifications } = context;
   return {
     analysis,
     sources,
     fileAt: (path, text) => findSourceFile(context, path, text),
-    fixesAt: (file, range, build) =>
-      listFixesInScope({ context, file, build }, range, isSaved && !(build && context.builds.isPartial(build.file))),
     getDryRun: verifications.getReport,
   };
 }

@@ -2,7 +2,7 @@
 
 import { applyEdits, computeSpanningEdit } from "../../../shared/manifest/applyEdits.ts";
 import { findUnsettledField } from "../../../shared/ownership/comparison/settling.ts";
-import { computeTextEdits } from "../../checks/fixes/public.ts";
+import { computeTextEdits, listPreferredFixes } from "../../checks/fixes/public.ts";
 import { isSettledByDryRun, staysOutOfSync } from "../../checks/rules/public.ts";
 import { hasFieldSetInFile } from "../../repository/render/public.ts";
 import { listFixesInRange, listSafeFixes, mergeFixes } from "../analysis/fileFixes.ts";
@@ -70,9 +70,7 @@ function addOverlayOrValuesRewrites(
   const pathsFixedInPlace = new Set(inPlaceRewrites.flatMap(({ resolved }) => resolved.map(({ path }) => path)));
   for (const { renderedFinding } of files.flatMap((file) => pairFindingsWithSources(analysis, build, file))) {
     if (pathsFixedInPlace.has(renderedFinding.path)) continue;
-    const fix = listFixesInRange(analysis, build.file, renderedFinding.range, undefined).find(
-      (candidate) => candidate.preferred && isClusterSpecificFix(candidate),
-    );
+    const fix = listFixesInRange(analysis, build.file, renderedFinding.range, undefined, listPreferredFixes).find(isClusterSpecificFix);
     const renderedFix = fix && toRenderedObjectFix(analysis, build, renderedFinding.document, fix.edits);
     const override = renderedFix && buildOverlayOrValuesEdit(renderedFix, editedTextsByFile);
     if (override === undefined || (override.otherAffectedUnits ?? []).length > 0) continue;

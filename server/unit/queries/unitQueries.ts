@@ -3,7 +3,7 @@
 import { findBundledKindByName } from "../../../shared/schema/kindNames.ts";
 import type { ObjectQueries, UnitPlanner } from "../types/session.ts";
 import { noObjectHereMessage, type QueryContext } from "./context.ts";
-import { planUnit, planWithDetails } from "./plans.ts";
+import { planOpenFile, planUnit } from "./plans.ts";
 import { createGeneratorDeletionQueries } from "./ungenerated.ts";
 import { explainUserWriteRequest } from "./writes.ts";
 
@@ -14,7 +14,7 @@ export function createUnitQueries(
   const { clusters, releases } = context.sources;
   const noObject = { problem: noObjectHereMessage };
   return {
-    getPlans: (uri, planOptions = {}) => withFile(uri, [], (file) => planWithDetails(context, file, planOptions)),
+    getPlans: (uri, planOptions = {}) => withFile(uri, [], (file) => planOpenFile(context, file, planOptions)),
     planUnit: (unit, uris, planOptions) => planUnit(context, unit, uris, planOptions),
     ...createGeneratorDeletionQueries(context),
     findKind: (uri, type) =>

@@ -44,7 +44,7 @@ interface InPlan extends Finding, SourceLocation {
   readonly isPreexisting?: true;
   /** Set by the editor for an error that the base has too, if it keeps one of the user's changes from being applied. */
   readonly blocksChange?: true;
-  /** The finding's quick fixes, in menu order. Present if `PlanOptions.fixes` is set, and for a finding of the commit. */
+  /** The quick fixes of a finding of the commit, in menu order. */
   readonly fixes?: readonly PlanFix[];
   /** For a finding about another manager's field. Present if `PlanOptions.resolutions` is set and its unit was tried. */
   readonly dispute?: DisputeReport;
@@ -73,16 +73,16 @@ export interface PlanFix extends Fix {
   readonly file: string;
   /** The text that `edits` apply to, if the plan may not hold it. Must never be printed. */
   readonly text?: string | undefined;
-  /** The edits of further files, made in the same undo step. */
-  readonly furtherFiles?: readonly FileEdits[];
 }
 
 /** A fix in an open file, with edits for the text version at the time of the request. */
-export interface FileFix extends Fix, Pick<PlanFix, "furtherFiles"> {
+export interface FileFix extends Fix {
   /** The findings that this fix resolves. */
   readonly findings: readonly ObjectFinding<FileFinding>[];
   /** The file that `edits` change, if it is not the file for which fixes were requested. */
   readonly otherFile?: Omit<FileEdits, "edits">;
+  /** The edits of further files, made in the same undo step. */
+  readonly furtherFiles?: readonly FileEdits[];
   /** The files to create or rename before the edits are made. */
   readonly fileOperations?: readonly FileOperation[];
   readonly version: number;

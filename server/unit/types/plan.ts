@@ -348,7 +348,6 @@ export interface PlanOptions {
   /** False leaves the findings of objects out, except losses of data, for callers that only summarize the plan. */
   readonly objectFindings?: false;
   readonly states?: boolean;
-  readonly fixes?: boolean;
   readonly snapshots?: boolean;
   readonly rewrite?: RewriteKind;
   /** Relates the objects to each other. With `unaffected`, the change does not touch the unit, whatever its predicted actions. */
@@ -358,7 +357,7 @@ export interface PlanOptions {
   readonly runsHere?: boolean;
   /** Tries the resolutions of the findings about other managers' fields, and combines the chosen ones. */
   readonly resolutions?: ResolutionRequest;
-  /** If given, states, fixes and snapshots are computed only for objects for which it returns true. */
+  /** If given, states and snapshots are computed only for objects for which it returns true. */
   readonly detailsFor?: (object: PlannedObject) => boolean;
   /** Finds the source line of every rendered field, for `BeforeAfterStates.locate`. By default that happens only if there are findings. */
   readonly locations?: boolean;

@@ -180,7 +180,7 @@ export const effects: readonly EffectScenario[] = [
     words: "Each apply will cut replicas from 5 to 3 until the autoscaler raises it again",
     path: ["spec", "replicas"],
     becomes: 3,
-    fix: { id: "drop-field", leaves: 5 },
+    fix: { id: "leave", leaves: 5 },
   },
   {
     title: "force replaces an atomic list, and others' items disappear",
@@ -210,7 +210,7 @@ export const effects: readonly EffectScenario[] = [
     words: `Apply won't delete data.hotfix (live "on"), added in the cluster with kubectl edit`,
     path: ["data", "hotfix"],
     becomes: "on",
-    fix: { id: "keep-hand-edit", leaves: "on" },
+    fix: { id: "take-theirs", leaves: "on" },
   },
   {
     title: "a solely owned port is replaced",

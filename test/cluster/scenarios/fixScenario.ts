@@ -15,7 +15,7 @@ export interface FixScenario extends Pick<Scenario, "title" | "definitions" | "h
   readonly us?: readonly string[];
   /** The code of the finding. */
   readonly code: string;
-  /** Id of the fix, and where several have that a part of the title; "fix-all" is "fix all that is safe". */
+  /** Intent of the resolution or id of the fix, and where several have that a part of the title; "fix-all" is "fix all that is safe". */
   readonly fix: string;
   /** If the fix is a command: the only fields of the live object that it changes. Absent if the fix is an edit. */
   readonly changes?: readonly Holds[];

@@ -18,7 +18,7 @@ export const textFixes: readonly FixScenario[] = [
     manifest: deployment("fi-drop", { spec: "replicas: 3" }),
     manager: "ci",
     code: "apply-conflict",
-    fix: "drop-field",
+    fix: "leave",
     holds: [[replicas, 5]],
   },
   {
@@ -30,7 +30,7 @@ export const textFixes: readonly FixScenario[] = [
     manifest: configMap("fi-drop-map", "{a: ci}", "labels: {l: x}"),
     manager: "ci",
     code: "apply-conflict",
-    fix: "drop-field",
+    fix: "leave",
     holds: [
       [["data", "a"], "ops"],
       [["metadata", "labels", "l"], "x"],
@@ -46,7 +46,7 @@ export const textFixes: readonly FixScenario[] = [
     manifest: configMap("fi-together", "{a: x2}", "labels: {l: x1}"),
     manager: "ci",
     code: "apply-conflict",
-    fix: "drop-field",
+    fix: "leave",
     holds: [[["data"], { a: "x1", b: "x1" }]],
   },
   {
@@ -56,7 +56,7 @@ export const textFixes: readonly FixScenario[] = [
     manager: "kustomize-controller",
     force: true,
     code: "takes-over",
-    fix: "drop-field",
+    fix: "leave",
     holds: [[replicas, 5]],
   },
   {

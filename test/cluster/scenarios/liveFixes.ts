@@ -36,7 +36,7 @@ export const liveFixes: readonly FixScenario[] = [
     manifest: deployment("fi-live", { spec: "replicas: 3" }),
     manager: "ci",
     code: "apply-conflict",
-    fix: "use-live-value",
+    fix: "take-theirs",
     holds: [[replicas, 5]],
   },
   {
@@ -51,7 +51,7 @@ export const liveFixes: readonly FixScenario[] = [
     manifest: deployment("fi-lacks", { pod: "tolerations:\n  - {key: spot, operator: Exists} # cheap" }),
     manager: "ci",
     code: "apply-conflict",
-    fix: "use-live-value",
+    fix: "take-theirs",
     holds: [
       [
         ["spec", "template", "spec", "tolerations"],
@@ -71,7 +71,7 @@ export const liveFixes: readonly FixScenario[] = [
     manifest: deployment("fi-merge", { pod: "tolerations: [{key: spot}, {key: mine}]" }),
     manager: "ci",
     code: "apply-conflict",
-    fix: "merge-items (then --force-conflicts once)",
+    fix: "merge",
     forcesOnce: true,
     holds: [
       [
@@ -88,7 +88,7 @@ export const liveFixes: readonly FixScenario[] = [
     manifest: deployment("fi-list", { pod: "tolerations:\n  # cheap\n  - key: spot\n    operator: Exists\n  - key: mine" }),
     manager: "ci",
     code: "apply-conflict",
-    fix: "use-live-value Use the live",
+    fix: "take-theirs",
     holds: [
       [
         ["spec", "template", "spec", "tolerations"],
@@ -99,6 +99,15 @@ export const liveFixes: readonly FixScenario[] = [
       ],
     ],
     records: ["ci", "ops"],
+  },
+  {
+    title: "an immutable value is restored",
+    history: [{ by: "ci", apply: `${configMap("fi-immutable", "{a: x1}")}\nimmutable: true\n` }],
+    manifest: `${configMap("fi-immutable", "{a: x2}")}\nimmutable: true\n`,
+    manager: "ci",
+    code: "immutable-field",
+    fix: "use-live-value",
+    holds: [[["data", "a"], "x1"]],
   },
   {
     title: "a container keeps its name",
@@ -163,7 +172,7 @@ export const liveFixes: readonly FixScenario[] = [
     manifest: configMap("fi-hand", "{a: x1}"),
     manager: "ci",
     code: "edited-by-hand",
-    fix: "keep-hand-edit",
+    fix: "take-theirs",
     holds: [[["data", "HOTFIX"], "on"]],
     records: ["ci", "kubectl-edit"],
   },
@@ -177,7 +186,7 @@ export const liveFixes: readonly FixScenario[] = [
     manager: "ci",
     us: ["old-ci"],
     code: "left-behind",
-    fix: "keep-field",
+    fix: "take-theirs",
     holds: [[["data", "legacy"], "x1"]],
     records: ["ci", "old-ci"],
   },

@@ -10,7 +10,7 @@ export interface SettlingCase {
   readonly isGenerated?: true;
   /** The arguments of the kubectl command by which another manager writes its value. */
   readonly rewrite?: string;
-  /** The ids of the fixes that edit a file, in menu order. Each is tried. */
+  /** The ids of the fixes and the intents of the resolutions that edit a file, in menu order. Each is tried. */
   readonly fixes: readonly string[];
 }
 
@@ -146,15 +146,15 @@ export const settlingCases: readonly SettlingCase[] = [
     isServerSide: true,
     fixes: ["write-as-stored", "ignore-difference"],
   },
-  { name: "autoscaled replicas", files: { "object.yaml": deployment }, rewrite: scale, fixes: ["leave-field"] },
+  { name: "autoscaled replicas", files: { "object.yaml": deployment }, rewrite: scale, fixes: ["leave"] },
   {
     name: "autoscaled replicas, server-side",
     files: { "object.yaml": deployment },
     isServerSide: true,
     rewrite: scale,
-    fixes: ["drop-field"],
+    fixes: ["leave"],
   },
-  { name: "a rewritten field in a list", files: { "object.yaml": webhook }, rewrite: harden, fixes: ["leave-field"] },
+  { name: "a rewritten field in a list", files: { "object.yaml": webhook }, rewrite: harden, fixes: ["leave"] },
 ];
 
 /** The kind of the cases' custom resources. */

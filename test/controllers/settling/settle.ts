@@ -2,15 +2,16 @@
  * Tries the rule stays-out-of-sync with the real Argo CD. Each object must be OutOfSync exactly if we say so, and each fix, as the editor
  * offers it, must leave its Application Synced.
  */
+
 import { readFileSync } from "node:fs";
 import { join, relative } from "node:path";
 import { readSettings } from "../../../server/editor/lsp/editorSettings.ts";
 import { openSession } from "../../../server/editor/session/openSession.ts";
 import { createCluster } from "../../../server/io/cluster/cluster.ts";
 import { toolPathEnvVariables } from "../../../server/io/files/programs/findTool.ts";
-import type { FileFix } from "../../../server/unit/types/findings.ts";
 import { applyEdits } from "../../../shared/manifest/applyEdits.ts";
 import type { ClusterClient } from "../../cluster/connect.ts";
+import { listMenu, type MenuEntry } from "../../support/menu.ts";
 import { sampleInShortRun } from "../../support/shortRun.ts";
 import { installDefinitions, listObjects } from "../clusterState.ts";
 import { printYaml } from "../generate/print.ts";
@@ -210,16 +211,18 @@ function listFixes(
       await session.getDiagnostics(file);
       await session.waitForLiveReads(file);
       const finding = (await session.getDiagnostics(file)).find(saysOutOfSync);
-      const toFiles = ({ otherFile, edits, furtherFiles = [] }: FileFix): Files =>
+      const toFiles = ({ otherFile, edits, furtherFiles = [] }: MenuEntry): Files =>
         Object.fromEntries(
           [{ path: otherFile?.path ?? file, edits }, ...furtherFiles].map((edited) => [
             relative(cwd, edited.path),
             applyEdits(readFileSync(edited.path, "utf8"), edited.edits),
           ]),
         );
-      const fixes = finding && (await session.fixesAt(file, finding.range));
-      // A fix with a drawback, such as pinning the autoscaler's value, says that it does not last.
-      return fixes && new Map(fixes.filter(({ edits, drawback }) => edits.length > 0 && !drawback).map((fix) => [fix.id, toFiles(fix)]));
+      const fixes = finding && (await listMenu(session, file, finding.range));
+      // A fix with a drawback, or a resolution such as pinning the autoscaler's value, says that it does not last.
+      const lasts = ({ edits, drawback, resolution }: MenuEntry): boolean =>
+        edits.length > 0 && !drawback && resolution?.nextApply !== "contested";
+      return fixes && new Map(fixes.filter(lasts).map((fix) => [fix.id, toFiles(fix)]));
     } finally {
       session.dispose();
     }

@@ -1,4 +1,5 @@
 /** Edits that do not arrive and objects that stay behind, in the command line and the editor. */
+
 import { readdirSync, readFileSync } from "node:fs";
 import path from "node:path";
 import { describe, expect, onTestFinished, test, vi } from "vitest";
@@ -21,6 +22,7 @@ import { cli } from "../../support/cli.ts";
 import { checkFleet, createFleetCluster, writeFleet } from "../../support/fleet.ts";
 import { folderWith } from "../../support/folder.ts";
 import { pathWithHelm } from "../../support/helm.ts";
+import { listMenu } from "../../support/menu.ts";
 import { startSession } from "../../support/session.ts";
 
 type Tree = Readonly<Record<string, string>>;
@@ -78,7 +80,7 @@ test("no ignore rule is advised or offered while it would stop an edit", async (
     open(manifest, files[manifest] ?? "");
     await session.waitForLiveReads(manifest);
     const [finding = expect.unreachable()] = await session.getDiagnostics(manifest);
-    const fixes = await session.fixesAt(manifest, finding.range);
+    const fixes = await listMenu(session, manifest, finding.range);
     session.dispose();
     return `${finding.advice} [${fixes.map(({ title }) => title).filter((title) => /ignore/i.test(title)).length > 0}]`;
   };

@@ -138,17 +138,6 @@ function describeOtherOrigin(snapshot: Snapshot, live: LiveObject, { path, sent,
   return isUnowned && compareLiveValueWithDefault(snapshot, path) !== "default" ? "nothing records who set its live value" : undefined;
 }
 
-/** The edits by hand that the editor may write back, for the given managers. */
-export function listKeepableHandEdits(snapshot: Snapshot, managers: readonly Pick<ManagedFieldsEntry, "manager">[]): readonly LiveField[] {
-  return listHandEdits(snapshot).filter(
-    (field) =>
-      field.managers.some((owner) => managers.some(({ manager }) => manager === owner.manager)) &&
-      !field.isMoving &&
-      findObstacle(snapshot, field) === undefined &&
-      !hasOwnChange(snapshot, field),
-  );
-}
-
 function listHandEdits(snapshot: Snapshot): readonly LiveField[] {
   const { live } = snapshot;
   if (live.state !== "live") return [];

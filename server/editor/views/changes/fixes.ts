@@ -1,5 +1,6 @@
 /** The quick fixes of the findings that only the plan of the user's changes has. */
 import { type Range, rangesTouch } from "../../../../shared/manifest/model.ts";
+import { getStandaloneCommand } from "../../../../shared/ownership/finding.ts";
 import { listOccurrences } from "../../../unit/plan/public.ts";
 import type { FileFix, Plan } from "../../../unit/types/public.ts";
 import { toShownFinding } from "../../store/standingFindings.ts";
@@ -22,7 +23,7 @@ export function addPlannedFixes(
       if ((editedFile === file || otherFile) && !fixes.some((fix) => fix.title === title))
         fixes.push({ ...common, id, title, edits, ...(otherFile && { otherFile }) });
     }
-    const { command } = finding;
+    const command = getStandaloneCommand(finding);
     if (command !== undefined && !fixes.some(({ copies }) => copies?.includes(command.line)))
       fixes.push({ ...common, id: "copy-command", title: `Copy command to ${command.purpose}`, edits: [], copies: command.line });
   }

@@ -91,7 +91,7 @@ export function findOverlayDocument(unit: RenderedUnit, texts: TextsByPath): Loc
   return file === undefined ? undefined : readYamlDocuments(file, texts).find(({ value }) => isMap(value));
 }
 
-export function formatShortOverlayName(unit: RenderedUnit): string {
+function formatShortOverlayName(unit: RenderedUnit): string {
   const name = unit.name === "." ? path.basename(path.dirname(unit.path)) : unit.name;
   return name.length > 24 ? `…${name.slice(-23)}` : name;
 }

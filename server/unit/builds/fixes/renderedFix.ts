@@ -36,12 +36,15 @@ export interface ValueChange {
   readonly isAdditionOrCollection: boolean;
 }
 
-/** A fix that is written to an overlay's patch or to chart values, instead of to the file that sets the field. */
-export interface OverlayOrValuesEdit {
-  readonly title: string;
+export interface EditedText {
   readonly file: string;
   /** The whole new text of the file. */
   readonly text: string;
+}
+
+/** A fix that is written to an overlay's patch or to chart values, instead of to the file that sets the field. */
+export interface OverlayOrValuesEdit extends EditedText {
+  readonly title: string;
   /** The names of the other units that the edit also changes. The fix was not simulated for them. */
   readonly otherAffectedUnits?: readonly string[];
 }

@@ -66,7 +66,7 @@ function listProposals(unit: RenderedUnit, snapshot: Snapshot, { path, cause, di
   const isGenerated = unit.unit.deployer?.generatedBy !== undefined;
   const target = isGenerated ? "all of the set" : `the ${deployer?.kind}`;
   const ignoreTitle = fitFieldIntoTitle(path, (name) => `Ignore ${cause === "defaulted" ? "defaults of " : ""}${name} in ${target}`);
-  const noEdit = { titles: [], instruction: "", texts: new Map() };
+  const noEdit = { instruction: "", texts: new Map() };
   return [
     {
       id: "server-side-diff",

@@ -8,7 +8,7 @@ import type { FieldPath } from "../../../../shared/fieldpath/pathElement.ts";
 import { computeSpanningEdit } from "../../../../shared/manifest/applyEdits.ts";
 import { type Range, rangesTouch } from "../../../../shared/manifest/model.ts";
 import { formatCount } from "../../../../shared/ownership/words.ts";
-import { addDrawbackToTitle, addRemarkToTitle, fitFieldIntoTitle, maxTitleLength, type SavedFile } from "../../../checks/fixes/public.ts";
+import { addDrawbackToTitle, fitFieldIntoTitle, leaveFieldId, maxTitleLength, type SavedFile } from "../../../checks/fixes/public.ts";
 import type { FileAnalyzer } from "../../analysis/analysis.ts";
 import { findSafeFix, listFixesInRange } from "../../analysis/fileFixes.ts";
 import type { OpenFile } from "../../openFiles/openFile.ts";
@@ -78,7 +78,7 @@ function translateFixToSource(
   if (inPlaceFix === undefined) return overrideFixes;
   const title = addOtherUnitsToTitle(inPlaceFix, otherUnitNames);
   const preferred = fix.preferred && otherUnitNames.length + overrideFixes.length === 0;
-  return [...overrideFixes, { ...inPlaceFix, title, preferred, ...(otherUnitNames.length > 0 && { isShared: true }) }];
+  return [...overrideFixes, { ...inPlaceFix, title, preferred }];
 }
 
 function buildSourceFileFix(renderedFix: RenderedObjectFix, file: OpenFile, path: FieldPath, fix: FileFix): FileFix | undefined {
@@ -90,16 +90,15 @@ function buildSourceFileFix(renderedFix: RenderedObjectFix, file: OpenFile, path
   if (!writesNull) return { ...fix, edits };
   // Only offer a null in a patch for a field that another manager sets on every cluster.
   if (!fix.preferred) return undefined;
-  const composeTitle = (remarks?: readonly string[]): string => fitFieldIntoTitle(path, (name) => `Write null for ${name}`, remarks);
-  return { ...fix, edits, link: "Write null", title: composeTitle(fix.remarks), shortTitle: composeTitle() };
+  return { ...fix, edits, link: "Write null", title: fitFieldIntoTitle(path, (name) => `Write null for ${name}`) };
 }
 
 /**
  * Whether a fix is right only for the current cluster. A typo fix, in contrast, is right for every overlay and belongs in the file that
  * sets the field.
  */
-export function isClusterSpecificFix({ id, preferred }: FileFix): boolean {
-  return ["use-live-value", "merge-items", "keep-hand-edit", "keep-field"].includes(id) || (id === "drop-field" && preferred);
+export function isClusterSpecificFix({ id }: FileFix): boolean {
+  return ["use-live-value", "keep-field", leaveFieldId].includes(id);
 }
 
 /**
@@ -119,7 +118,7 @@ function overlayOrValuesEditToFix(
   override: OverlayOrValuesEdit,
 ): FileFix {
   const { file: path, text, otherAffectedUnits = [] } = override;
-  const title = addOtherUnitsToTitle({ title: keepWarningInTitle(override.title, fix) }, otherAffectedUnits);
+  const title = addOtherUnitsToTitle({ title: addDrawbackToTitle(override, fix.drawback) }, otherAffectedUnits);
   const oldText = rendering.files.get(path) ?? "";
   const otherFile = path === file.path ? undefined : { path, uri: findOpenFileUri(path), text: oldText };
   return {
@@ -130,12 +129,6 @@ function overlayOrValuesEditToFix(
     edits: [computeSpanningEdit(oldText, text)],
     ...(otherFile && { otherFile }),
   };
-}
-
-/** Carries over what a fix's own title warns of: its drawback, or that a merge still needs force. */
-function keepWarningInTitle(title: string, { id, drawback, remarks: [remark] = [] }: FileFix): string {
-  if (drawback !== undefined) return addDrawbackToTitle({ title }, drawback);
-  return id === "merge-items" && remark !== undefined ? addRemarkToTitle([title], remark) : title;
 }
 
 function addOtherUnitsToTitle(

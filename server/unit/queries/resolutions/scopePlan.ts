@@ -11,7 +11,7 @@ import { listUnitObjects, type UnitObject } from "./unitObjects.ts";
 
 export function createScopePlanContext(context: QueryContext): PlanContext {
   const { analysis, sources } = context;
-  return { analysis, sources, fileAt: (path, text) => findSourceFile(context, path, text), fixesAt: () => [], getDryRun: () => undefined };
+  return { analysis, sources, fileAt: (path, text) => findSourceFile(context, path, text), getDryRun: () => undefined };
 }
 
 /** The scope's file is the one that is applied. */

@@ -1,8 +1,13 @@
 /** Commands to copy: their content, and when they are not offered. test/cluster/fixes.test.ts runs them on a real server. */
 import { describe, expect, test } from "vitest";
-import { commandsOf, fixIds, fixTitles } from "../../../support/check.ts";
+import { checkSnapshot } from "../../../../server/checks/rules/check.ts";
+import type { Intent } from "../../../../shared/intents.ts";
+import { commandsOf, fixTitles } from "../../../support/check.ts";
+import { readFixture } from "../../../support/fixture.ts";
+import { readApplyLine, readMenu, readResolution } from "../../../support/resolutions.ts";
 
 const at = "--context=prod --namespace=shop";
+const readCommand = async (intent: Intent, source: string): Promise<string | undefined> => (await readResolution(source, intent))?.copies;
 
 describe("the deployer's own apply is forced", () => {
   const conflict = (options: {
@@ -45,30 +50,22 @@ spec:
     ["omits kubectl's default field manager", "manager=kubectl", command("")],
     ["Helm takes both flags together", "manager=helm", "--server-side=true --force-conflicts"],
     ["Pulumi takes an annotation", "manager=pulumi-kubernetes-1a2b", 'pulumi.com/patchForce: "true"'],
-    ["Terraform takes an option", "manager=Terraform", "field_manager {\n  force_conflicts = true\n}"],
+    ["Terraform takes an option", "manager=Terraform", "field_manager { force_conflicts = true }"],
     ["a quote cannot end the string in PowerShell", "manager=';calc;'", command(`'--field-manager='"'"';calc;'"'"'' `)],
     ["nor can a typographic quote", "manager=\u2018;calc;\u201b", command(`'--field-manager='"\u2018"';calc;'"\u201b"'' `)],
-    ["no command for a backslash before a quote, which fish would misread", "manager=a\\';calc;'", undefined],
+    ["only the flag for a backslash before a quote, which fish would misread", "manager=a\\';calc;'", "--force-conflicts"],
     ["no command for other tools", "manager=kapp-server-side-fieldmanager", undefined],
-  ])("%s", (_, manifest, copied) => expect(commandsOf(conflict({ manifest })).force).toBe(copied));
+  ])("%s", async (_, manifest, copied) => expect(await readApplyLine(conflict({ manifest }))).toBe(copied));
 
-  test("the title names the field, and how many conflicts the command takes", () => {
-    expect(fixTitles(conflict({})).at(-1)).toMatch(/\.image$/);
-    const two = conflict({ labels: ", tier: front" }).replace(
-      "image: registry.example.dev/shop/app:1",
-      "image: $0registry.example.dev/shop/app:1",
-    );
-    expect(fixTitles(two).at(-1)).toMatch(/force-apply 2 fields$/);
-  });
+  test("no force while another conflict has no choice", async () =>
+    expect(await readApplyLine(conflict({ labels: ", tier: front" }).replace("image: reg", "image: $0reg"))).toBeUndefined());
 
-  test("with a saved live object only the flag is copied, since the context is unknown", () => {
-    expect(commandsOf(conflict({ live: "" })).force).toBe("--force-conflicts");
-    expect(fixTitles(conflict({ live: "" })).at(-1)).toBe("Copy flag to force-apply containers[app].image");
+  test("with a saved live object only the flag is copied, since the context is unknown", async () => {
+    expect(await readApplyLine(conflict({ live: "" }))).toBe("--force-conflicts");
   });
 
   test.each([
     ["rendered chart output", conflict({ labels: ", app.kubernetes.io/managed-by: Helm" })],
-    ["an autoscaler's field", conflict({ owner: "@vpa-updater=Update" })],
     ["a placeholder", conflict({ labels: `, tier: back, version: "\${VERSION}"` })],
     [
       "a deployer that applied more fields, which would be deleted",
@@ -76,16 +73,17 @@ spec:
     ],
     ["a client-side entry that kubectl would take over", conflict({ annotation: lastApplied("@kubectl-client-side-apply=Update") })],
     ["a last-applied annotation without an owner", conflict({ annotation: lastApplied("") })],
-  ])("not offered for %s", (_, fixture) => expect(commandsOf(fixture.replace("image: reg", "image: $0reg")).force).toBeUndefined());
+  ])("only the flag is given for %s", async (_, fixture) =>
+    expect(await readApplyLine(fixture.replace("image: reg", "image: $0reg"))).toBe("--force-conflicts"),
+  );
 
-  test("says so if it drops items that no controller restores", () => {
+  test("says which items it drops, and whether a controller restores them", async () => {
     const head = 'kind: PodTemplate\nmetadata:\n  resourceVersion: "7"\ntemplate:\n  spec:\n    tolerations:';
     const fixture = (owner: string): string =>
       `\n//- manifest\n${head} $0[{ key: a }]\n//- live\n${head} # @${owner}\n      - key: a\n      - key: b`;
-    const findForce = (owner: string): string | undefined => fixTitles(fixture(owner)).find((title) => title.includes("force-apply"));
-    expect(findForce("kubectl-patch=Update")).toMatch(/\(drops others' items\)$/);
-    expect(findForce("injector=Update")).toMatch(/\(won't last\)$/);
-    expect(fixIds(fixture("kubectl-patch=Update"))[0]).toBe("use-live-value");
+    const { effects = [] } = (await readResolution(fixture("kubectl-patch=Update"), "keep-mine"))?.resolution ?? {};
+    expect(effects.flatMap(({ consequences }) => consequences.map(({ text }) => text)).join()).toMatch(/removes.*\bb\b/);
+    expect((await readResolution(fixture("injector=Update"), "keep-mine"))?.resolution?.nextApply).toBe("contested");
   });
 
   test("offers to skip a chart's crds folder for a CRD applied by kubectl", () => {
@@ -96,17 +94,20 @@ spec:
     expect(fixTitles(fixture("ops")).join()).not.toContain("crds");
   });
 
-  test("the field manager that applied the whole release before is offered first", () => {
+  test("the field manager that applied the whole release before is named first", () => {
     const before = conflict({ owner: "@helm" }).replace("tier: back   # @ops", "app: web   # @helm").replace("image: reg", "image: $0reg");
-    expect(fixTitles(before)[0]).toBe("Copy --field-manager=helm, the name used before");
-    expect(fixTitles(before.replace("labels: { app: web }", "labels: {}")).join()).not.toContain("--field-manager");
-    expect(fixTitles(conflict({ owner: "@ops" })).join()).not.toContain("--field-manager");
+    const readAdvice = (source: string): string =>
+      readFixture(source)
+        .snapshots.flatMap((snapshot) => checkSnapshot(snapshot).map(({ advice }) => advice))
+        .join();
+    expect(readAdvice(before)).toMatch(/^This file was applied as helm before/);
+    expect(readAdvice(before.replace("labels: { app: web }", "labels: {}"))).not.toContain("apply it as");
+    expect(readAdvice(conflict({ owner: "@ops" }))).not.toContain("apply it as");
   });
 
-  test("the command for a Secret contains no value", () => {
+  test("the command for a Secret contains no value", async () => {
     const fixture = "\n//- manifest\nkind: Secret\ndata: {a: eDE=}\n//- live context=prod\ndata:\n  a: eDI=   # @kubectl-edit=Update\n";
-    expect(fixTitles(fixture)).toContainEqual(expect.stringMatching(/force-apply data\.a$/));
-    expect(commandsOf(fixture).force).toBe(command("--field-manager=ci "));
+    expect(await readApplyLine(fixture)).toBe(command("--field-manager=ci "));
   });
 });
 
@@ -114,9 +115,11 @@ function toEntry(operation: string, data: object): object {
   return { apiVersion: "v1", fieldsType: "FieldsV1", fieldsV1: { "f:data": data }, manager: "ci", operation };
 }
 
-test("hand-over tests both whole entries, and not the resourceVersion that a status write changes", () =>
+test("hand-over tests both whole entries, and not the resourceVersion that a status write changes", async () =>
   expect(
-    commandsOf(`
+    await readCommand(
+      "take-over",
+      `
 //- manifest
 kind: ConfigMap
 data:
@@ -127,7 +130,8 @@ data:
   a: old   # @ci=Update
   c: x     # @ops
   b: x     # @ci=Update @ci
-`)["hand-over"],
+`,
+    ),
   ).toBe(
     `kubectl patch configmap/web --type=json -p '${JSON.stringify([
       { op: "test", path: "/metadata/managedFields/0", value: toEntry("Update", { "f:a": {}, "f:b": {} }) },
@@ -137,51 +141,32 @@ data:
     ])}' '--context=it'"'"'s' --namespace=shop`,
   ));
 
-test.each([
-  ["  b: x     # @ci=Update\n  c: x     # @ci=Update @ops", /\bremove 2 fields\b/],
-  ["  c: x     # @ci=Update @ops", /\bremove 1 field\b/],
-])("the hand-over title counts the fields that will be removed, with the last-applied annotation: %j", (others, told) =>
-  expect(
-    fixTitles(`
-//- manifest
-kind: ConfigMap
-metadata: { name: web, namespace: shop }
-data:
-  a: x$0
-//- live context=prod
-metadata:
-  name: web
-  namespace: shop
-  resourceVersion: "7"
-  annotations:
-    kubectl.kubernetes.io/last-applied-configuration: "{}"   # @ci=Update
-data:
-  a: old   # @ci=Update
-${others}
-`),
-  ).toContainEqual(expect.stringMatching(told)),
-);
+test("an ownerless entry that conflicts can be taken over once the applier has its own", async () =>
+  expect(await readCommand("take-over", ownerless("before-first-apply", "data:\n  a: new$0\n  b: x"))).toContain(
+    emptied("before-first-apply"),
+  ));
 
-test.each([
-  [
-    "the before-first-apply entry",
-    "before-first-apply",
-    "data:\n  a: new$0\n  b: x",
-    "Copy command to merge the old entry of before-first-apply",
-  ],
-  ["a restore tool's entry", "gkebackup", "$0data:\n  a: old", "Copy command to merge the old entry (will remove 1 field)"],
-])("an ownerless entry can be merged once the applier has its own: %s", (_, nobody, data, title) => {
-  const live = (owners: string): string =>
-    `\n//- manifest\nkind: ConfigMap\n${data}\n//- live context=prod\nmetadata: { name: web, namespace: shop, resourceVersion: "7" }\ndata:\n  a: old   # ${owners}\n  b: x     # ${owners}\n`;
-  const nobodys = `@${nobody}=Update`;
-  expect(fixTitles(live(`@ci ${nobodys}`))[0]).toBe(title);
-  expect(commandsOf(live(`@ci ${nobodys}`))["hand-over"]).toContain(`"fieldsV1":{},"manager":"${nobody}","operation":"Update"}}]`);
+test("an ownerless entry that keeps a removed field can be merged", async () => {
+  const source = ownerless("gkebackup", "$0data:\n  a: old");
+  expect((await readMenu(source))[0]?.title).toBe("Copy command to merge the old entry (will remove 1 field)");
+  expect(commandsOf(source)["hand-over"]).toContain(emptied("gkebackup"));
 });
 
+function ownerless(manager: string, data: string): string {
+  const owners = `@ci @${manager}=Update`;
+  return `\n//- manifest\nkind: ConfigMap\n${data}\n//- live context=prod\nmetadata: { name: web, namespace: shop, resourceVersion: "7" }\ndata:\n  a: old   # ${owners}\n  b: x     # ${owners}\n`;
+}
+
+function emptied(manager: string): string {
+  return `"fieldsV1":{},"manager":"${manager}","operation":"Update"}}]`;
+}
+
 describe("removing live fields that no apply deletes", () => {
-  test("the patch tests the values first, and removes list items from the end", () =>
+  test("the patch tests the values first, and removes list items from the end", async () =>
     expect(
-      commandsOf(`
+      await readCommand(
+        "keep-mine",
+        `
 //- manifest
 kind: Deployment
 spec:
@@ -203,7 +188,8 @@ spec:
             - name: B    # .@kubectl-edit=Update @kubectl-edit=Update
               value: b   # @kubectl-edit=Update
             - name: C    # .@kubectl-edit=Update @kubectl-edit=Update
-`)["remove-live"],
+`,
+      ),
     ).toBe(
       `kubectl patch Deployment.v1.apps/web --type=json -p '${JSON.stringify([
         { op: "test", path: "/spec/template/spec/containers/0/name", value: "web" },
@@ -218,20 +204,22 @@ spec:
   const secret = (metadata: string, data: string): string =>
     `\n//- manifest\nkind: Secret\nmetadata: { name: web, namespace: shop }\ndata:\n  a: eDE=\n//- live context=prod\nmetadata:\n  name: web\n  namespace: shop\n  resourceVersion: "7"${metadata}\ndata:\n  a: eDE=${data}\n`;
 
-  test("escapes slashes in keys, and quotes no value of a Secret", () =>
-    expect(commandsOf(secret("\n  annotations:\n    a/~b: x   # @kubectl-edit=Update", ""))["remove-live"]).toBe(
+  test("escapes slashes in keys, and quotes no value of a Secret", async () =>
+    expect(await readCommand("keep-mine", secret("\n  annotations:\n    a/~b: x   # @kubectl-edit=Update", ""))).toBe(
       `kubectl patch secret/web --type=json -p '${JSON.stringify([
         { op: "test", path: "/metadata/resourceVersion", value: "7" },
         { op: "remove", path: "/metadata/annotations/a~1~0b" },
       ])}' ${at}`,
     ));
 
-  test("not offered for a Secret's key, which may have no other copy", () =>
-    expect(commandsOf(secret("", "\n  b: eDE=   # @kubectl-edit=Update"))).toEqual({}));
+  test("not offered for a Secret's key, which may have no other copy", async () =>
+    expect(await readCommand("keep-mine", secret("", "\n  b: eDE=   # @kubectl-edit=Update"))).toBeUndefined());
 
-  test("not offered if the next apply removes the field", () =>
+  test("not offered if the next apply removes the field", async () =>
     expect(
-      commandsOf(`
+      await readCommand(
+        "keep-mine",
+        `
 //- manifest with=client-side
 kind: ConfigMap
 data: { a: x }
@@ -245,6 +233,7 @@ metadata:
 data:
   a: x
   b: y      # @kubectl-edit=Update
-`),
-    ).toEqual({}));
+`,
+      ),
+    ).toBeUndefined());
 });

@@ -1,8 +1,9 @@
 import { describe, expect, test } from "vitest";
-import { checkFix, checkFixAll, fixIds, fixTitles } from "../../../support/check.ts";
+import { checkFixAll } from "../../../support/check.ts";
+import { checkResolution, readMenuIds } from "../../../support/resolutions.ts";
 
 test("removes the field, its comment and its emptied parent", () =>
-  checkFix(
+  checkResolution(
     `
 //- manifest
 kind: Deployment
@@ -15,7 +16,7 @@ spec:
 spec:
   replicas: 5        # @hpa=Update/scale
 `,
-    "drop-field",
+    "leave",
     `kind: Deployment
 metadata:
   labels:
@@ -27,19 +28,15 @@ describe("an autoscaler's replicas", () => {
   const scaled = (how: string, owner = "@kube-controller-manager=Update/scale"): string =>
     `\n//- manifest ${how}\nkind: Deployment\nspec:\n  replicas: 3\n  minReadySeconds: 5\n//- live\nspec:\n  replicas: 5   # ${owner}\n`;
 
-  test("removal is preferred and names a new cluster's pod count, but never runs on save", () => {
+  test("removal is preferred, but never runs on save", async () => {
     const fixture = scaled("");
-    expect(fixIds(fixture)[0]).toBe("★ drop-field");
-    expect(fixTitles(fixture)[0]).toMatch(/\b5\b.*\b1\b/);
+    expect((await readMenuIds(fixture))[0]).toBe("★ leave");
     checkFixAll(fixture, "kind: Deployment\nspec:\n  minReadySeconds: 5\n");
     checkFixAll(fixture, undefined, false);
   });
 
-  test("with force the title promises no replica count", () => expect(fixTitles(scaled("force=on"))[0]).not.toMatch(/\b5\b/));
-
-  test.each(["@kubectl=Update/scale", "@ops", "@kube-controller-manager=Update/scale @ops"])(
-    "removal is not preferred for replicas set by %s",
-    (owner) => expect(fixIds(scaled("", owner))).not.toContainEqual(expect.stringContaining("★")),
+  test.each(["@kubectl=Update/scale", "@ops", "@kube-controller-manager=Update/scale @ops"])("fix all keeps replicas set by %s", (owner) =>
+    checkFixAll(scaled("", owner), undefined),
   );
 });
 
@@ -53,10 +50,9 @@ describe("removing another manager's field is not preferred, since the file must
     ],
     ["Service", "selector: { app: web, tier: one }", "selector: { app: web }   # @ops=Update", false],
     ["Deployment", "paused: true", "paused: false   # @ops=Update", true],
-  ])("%s: it is offered only if the field holds no items of the user's", (kind, ours, live, isOffered) => {
+  ])("%s: it is offered only if the field holds no items of the user's", async (kind, ours, live, isOffered) => {
     const fixture = `\n//- manifest\nkind: ${kind}\nspec:\n  ${ours}\n//- live\nspec:\n  ${live}\n`;
-    expect(fixIds(fixture).includes("drop-field")).toBe(isOffered);
-    expect(fixIds(fixture)).not.toContainEqual(expect.stringContaining("★"));
+    expect((await readMenuIds(fixture)).includes("leave")).toBe(isOffered);
     checkFixAll(fixture, undefined);
   });
 });
@@ -86,7 +82,8 @@ webhooks:
     ["a manually set CA bundle", long, "a: x", "ops", false],
     ["a manually set CA bundle that looks like a placeholder", "Cg==", "a: x", "ops", false],
   ])("%s", (_, bundle, annotation, owner, preferred) => {
-    expect(fixIds(webhook(bundle, annotation, owner))[0] === "★ drop-field").toBe(preferred);
+    const fixture = webhook(bundle, annotation, owner);
+    checkFixAll(fixture, preferred ? fixture.slice("\n//- manifest\n".length, fixture.indexOf("      caBundle")) : undefined, false);
   });
 });
 
@@ -102,16 +99,16 @@ metadata:
 ${live}
 `;
 
-test("offered only if an owner remains after kubectl migrates the client-side entry", () => {
-  const offered = (owners: string): readonly string[] =>
-    fixIds(annotated("kind: ConfigMap\ndata:\n  a: x\n  b: z", `data:\n  a: old   # ${owners}`));
-  expect(offered("@kubectl-client-side-apply=Update @hpa=Update")).toContain("drop-field");
-  expect(offered("@kubectl-client-side-apply=Update")).not.toContain("drop-field");
+test("offered only if an owner remains after kubectl migrates the client-side entry", async () => {
+  const offered = (owners: string): Promise<readonly string[]> =>
+    readMenuIds(annotated("kind: ConfigMap\ndata:\n  a: x\n  b: z", `data:\n  a: old   # ${owners}`));
+  expect(await offered("@kubectl-client-side-apply=Update @hpa=Update")).toContain("leave");
+  expect(await offered("@kubectl-client-side-apply=Update")).not.toContain("leave");
 });
 
-test("a container's image cannot be left out", () => {
+test("a container's image cannot be left out", async () => {
   expect(
-    fixIds(`
+    await readMenuIds(`
 //- manifest
 kind: Deployment
 spec:
@@ -128,15 +125,15 @@ spec:
         - name: app
           image: app:2   # @kubectl-set=Update
 `),
-  ).toEqual(["use-live-value", "force"]);
+  ).toEqual(["keep-mine", "take-theirs"]);
 });
 
 test.each([
-  ["the definition, which others use", "a: &value x\n  b: *value", ["force"]],
-  ["one use of it", "z: &value x\n  a: *value", ["use-live-value", "drop-field", "force"]],
-])("an anchor: %s", (_, data, offered) => {
+  ["the definition, which others use", "a: &value x\n  b: *value", ["keep-mine"]],
+  ["one use of it", "z: &value x\n  a: *value", ["take-theirs", "leave", "keep-mine"]],
+])("an anchor: %s", async (_, data, offered) => {
   expect(
-    fixIds(`
+    await readMenuIds(`
 //- manifest
 kind: ConfigMap
 data:

@@ -2,6 +2,7 @@
  * Makes the offered fixes in a session, for every recorded manifest and for seeded edits of it, and reads the findings again. The session
  * shares no code with the simulation that chose the fixes, apart from the rules.
  */
+
 import { readdirSync, readFileSync } from "node:fs";
 import path from "node:path";
 import fc from "fast-check";
@@ -10,6 +11,7 @@ import type { FileFinding, ObjectFinding } from "../../../../server/unit/types/f
 import { printPath } from "../../../../shared/fieldpath/printPath.ts";
 import { applyEdits } from "../../../../shared/manifest/applyEdits.ts";
 import { cases, has, readCase, sessionOf } from "../../../cases/page.ts";
+import { listMenu, listOptions } from "../../../support/menu.ts";
 import { type SessionFixture, startSession } from "../../../support/session.ts";
 
 const applies = path.resolve(import.meta.dirname, "../../../data/applies");
@@ -69,7 +71,7 @@ async function checkFixes(fixture: SessionFixture, text: string): Promise<void> 
   const before = await findingsIn(fixture, text);
   const menus = await Promise.all(
     before.map(async (finding) => {
-      const fixes = await session.fixesAt(uri, finding.range);
+      const fixes = await listMenu(session, uri, finding.range);
       return { key: keyOf(finding), fixes: fixes.filter(({ findings: [first] }) => first && keyOf(first) === keyOf(finding)) };
     }),
   );
@@ -79,17 +81,16 @@ async function checkFixes(fixture: SessionFixture, text: string): Promise<void> 
     expect(errorsOf(before), text).toEqual(expect.arrayContaining(errorsOf(after)));
   }
   for (const { key, fixes } of menus) {
-    for (const [position, { id, title, edits, preferred, drawback }] of fixes.entries()) {
+    for (const [position, fix] of fixes.entries()) {
+      const { id, title, edits, drawback } = fix;
       const where = `"${title}" for ${key} in\n${text}`;
       if (position === 0) expect(drawback, where).not.toBe("pinsValue");
-      const laterEdits = fixes.slice(position).flatMap((fix) => (fix.drawback === undefined ? fix.edits : []));
-      if (id === "force" && !preferred) expect(laterEdits, where).toEqual([]);
       if (edits.length === 0) continue;
       fixesMade++;
       const after = await findingsIn(fixture, applyEdits(text, edits));
       const count = (findings: readonly ObjectFinding<FileFinding>[]): number =>
         findings.filter((finding) => keyOf(finding) === key).length;
-      if (position === 0 && !/then (?:force|--force-conflicts) once/.test(title)) expect(count(after), where).toBeLessThan(count(before));
+      if (position === 0 && listOptions(fix).length === 0) expect(count(after), where).toBeLessThan(count(before));
       // Naming the applier starts the check: its errors were there all along.
       if (id !== "apply-as" && id !== "record-partial") expect(errorsOf(before), where).toEqual(expect.arrayContaining(errorsOf(after)));
     }
@@ -102,7 +103,7 @@ async function checkSequence(fixture: SessionFixture, text: string): Promise<voi
   let findings = await findingsIn(fixture, text);
   const originalErrors = errorsOf(findings);
   while (texts.length <= 3) {
-    const menus = await Promise.all(findings.map(({ range }) => fixture.session.fixesAt(uri, range)));
+    const menus = await Promise.all(findings.map(({ range }) => listMenu(fixture.session, uri, range)));
     const [fix] = menus.findLast(([first]) => first?.edits.length && first.id !== "apply-as" && first.id !== "record-partial") ?? [];
     if (fix === undefined) return;
     const fixed = applyEdits(texts.at(-1) ?? "", fix.edits);

@@ -1,8 +1,8 @@
 import { expect, test } from "vitest";
-import { checkFix, fixIds } from "../../../support/check.ts";
+import { checkResolution, readMenuIds } from "../../../support/resolutions.ts";
 
 test("replaces a changed value in place, and keeps its comment", () =>
-  checkFix(
+  checkResolution(
     `
 //- manifest with=client-side
 kind: ConfigMap
@@ -13,7 +13,7 @@ data:
 data:
   mode: slow         # @kubectl-edit=Update
 `,
-    "keep-hand-edit",
+    "take-theirs",
     `kind: ConfigMap
 data:
   mode: "slow" # as agreed
@@ -29,7 +29,7 @@ test.each([
   ["lines without a final newline", "a\n\nb", "|-\n    a\n\n    b"],
   ["odd characters", " a\t", '" a\\t"'],
 ])("appends an added key to its map: %s", (_, value, text) =>
-  checkFix(
+  checkResolution(
     `
 //- manifest
 kind: ConfigMap
@@ -39,7 +39,7 @@ data:
 data:
   HOTFIX: ${JSON.stringify(value)}    # @kubectl-edit=Update
 `,
-    "keep-hand-edit",
+    "take-theirs",
     `kind: ConfigMap
 data:
   mode: fast # as agreed
@@ -49,7 +49,7 @@ data:
 );
 
 test("adds several list items and maps at once", () =>
-  checkFix(
+  checkResolution(
     `
 //- manifest
 kind: Deployment
@@ -74,7 +74,7 @@ spec:
               valueFrom:
                 fieldRef: { fieldPath: metadata.name }   # @kubectl-edit=Update
 `,
-    "keep-hand-edit",
+    "take-theirs",
     `kind: Deployment
 spec:
   template:
@@ -93,7 +93,7 @@ spec:
   ));
 
 test("adds a key to a flow map", () =>
-  checkFix(
+  checkResolution(
     `
 //- manifest
 kind: ConfigMap
@@ -102,16 +102,16 @@ data: { mode: fast }
 data:
   HOTFIX: "on"    # @kubectl-edit=Update
 `,
-    "keep-hand-edit",
+    "take-theirs",
     'kind: ConfigMap\ndata: { mode: fast, HOTFIX: "on" }\n',
   ));
 
 test.each([
   ["an anchor that others use", "ConfigMap", "data: &all\n  mode: fast\nmetadata: { name: web, namespace: shop, annotations: *all }"],
   ["a Secret", "Secret", "stringData:\n  mode: fast"],
-])("not offered: %s", (_, kind, text) => {
+])("not offered: %s", async (_, kind, text) => {
   expect(
-    fixIds(`
+    await readMenuIds(`
 //- manifest
 kind: ${kind}
 ${text}
@@ -119,11 +119,11 @@ ${text}
 data:
   HOTFIX: b24=    # @kubectl-edit=Update
 `),
-  ).toEqual([]);
+  ).not.toContain("take-theirs");
 });
 
 test("follows the line layout of a JSON file", () =>
-  checkFix(
+  checkResolution(
     `
 //- manifest
 {
@@ -143,7 +143,7 @@ data:
   HOTFIX: "12"    # @kubectl-edit=Update
   b: x            # @kubectl-edit=Update
 `,
-    "keep-hand-edit",
+    "take-theirs",
     `{
   "apiVersion": "v1",
   "kind": "ConfigMap",

@@ -5,8 +5,9 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import type { OfferedFix } from "../../../../server/checks/fixes/fix.ts";
-import { listSimulatedFixes } from "../../../../server/checks/fixes/fixes.ts";
+import { buildLiveValueEdits } from "../../../../server/checks/fixes/public.ts";
 import { simulateEdits } from "../../../../server/checks/fixes/simulate.ts";
+import { findDispute, listProposals, type Proposal } from "../../../../server/checks/resolutions/public.ts";
 import { checkSnapshot } from "../../../../server/checks/rules/check.ts";
 import type { ObjectWithManagedFields } from "../../../../shared/apply/model.ts";
 import { predictUpdate } from "../../../../shared/apply/predictUpdate.ts";
@@ -14,6 +15,7 @@ import { equalValues } from "../../../../shared/fieldpath/compare.ts";
 import { equalPaths, type FieldPath, fieldPath } from "../../../../shared/fieldpath/pathElement.ts";
 import { printPath } from "../../../../shared/fieldpath/printPath.ts";
 import { isList, isMap, type Value, type ValueList } from "../../../../shared/fieldpath/value.ts";
+import type { Offer } from "../../../../shared/intents.ts";
 import { toKeyPath } from "../../../../shared/manifest/keyPaths.ts";
 import { withValueAtKeyPath } from "../../../../shared/manifest/setValue.ts";
 import { buildValueWriteEdits } from "../../../../shared/manifest/writeValues.ts";
@@ -89,23 +91,28 @@ function edit(snapshot: Snapshot, path: FieldPath, value: Value, base: "earlier"
   return { ...applyFix(snapshot, { edits }), ...evidence[base] };
 }
 
-/** The conflict's message and fixes. Passes over a history that the server would reject for another reason. */
-function readMenu(snapshot: Snapshot, path: FieldPath): { message: string; first: OfferedFix; fixes: readonly OfferedFix[] } {
+/** The conflict's message and offers. Passes over a history that the server would reject for another reason. */
+function readMenu(snapshot: Snapshot, path: FieldPath): { message: string; first: Proposal; offers: readonly Offer[] } {
   const errors = checkSnapshot(snapshot).filter(({ severity }) => severity === "error");
   const [finding] = errors;
   fc.pre(errors.length === 1 && finding?.code === "apply-conflict" && equalPaths(finding.path, path));
-  const fixes = listSimulatedFixes({ ...finding, snapshot });
-  const [first] = fixes;
-  if (first === undefined) throw new Error(`no fix for ${finding.message}`);
-  for (const { title, copies = "" } of fixes) expect([title.length <= 60, copies.endsWith("\n")], title).toEqual([true, false]);
-  return { message: finding.message, first, fixes };
+  const { offers } = finding.contested ?? expect.unreachable(finding.message);
+  const [{ intent } = expect.unreachable(finding.message)] = offers;
+  const [first = expect.unreachable()] = listProposals(findDispute(snapshot, finding) ?? expect.unreachable(), intent);
+  for (const { title } of offers) expect(title.length, title).toBeLessThanOrEqual(60);
+  return { message: finding.message, first, offers };
 }
 
-/** Takes a fix, and checks that the text still creates the object on an empty cluster. Forces only if the title says so. */
-function takeAndApply(snapshot: Snapshot, fix: OfferedFix): Snapshot {
-  const fixed = applyFix(snapshot, fix);
+/** Carries out a proposal, and checks that the text still creates the object on an empty cluster. Forces only if it says so. */
+function takeAndApply(snapshot: Snapshot, path: FieldPath, { writes = [], leaving, options = [] }: Proposal): Snapshot {
+  const changes =
+    leaving === undefined ? writes.map((written) => ({ path: written.path, live: written.value })) : [{ path, live: undefined }];
+  const fixed = applyFix(snapshot, { edits: changes.flatMap((change) => buildLiveValueEdits(snapshot, change) ?? expect.unreachable()) });
   expect(checkSnapshot({ ...fixed, live: { state: "absent", source } }).filter(({ severity }) => severity === "error")).toEqual([]);
-  return apply(fixed, /force/.test(fix.title));
+  return apply(
+    fixed,
+    options.some(({ kind }) => kind === "force"),
+  );
 }
 
 /** A new item, modelled on one of the list. */
@@ -136,13 +143,13 @@ test("the first fix of a shared list keeps both sides' changes, and the next app
       fc.pre(edited.length > 0);
       const shared = write(apply(snapshot), path, prepends ? [theirs, ...items] : [...items, theirs], "pool-operator");
       const conflicting = edit(shared, path, edited, base);
-      const { message, first, fixes } = readMenu(conflicting, path);
+      const { message, first, offers } = readMenu(conflicting, path);
       expect(message).toMatch(/is missing the item [^,]*theirs[^,]*, which "pool-operator" added/);
-      const applied = apply(takeAndApply(conflicting, first));
+      const applied = apply(takeAndApply(conflicting, path, first));
       const stored = readField(applied, readLive(applied).object, path);
       expect(isList(stored) && stored.filter((item) => !equalValues(item, theirs))).toEqual(edited);
       expect(stored).toHaveLength(edited.length + 1);
-      for (const { id, title } of fixes) if (id === "use-live-value" || id === "drop-field") expect(title).toMatch(/\(undoes your edit\)$/);
+      for (const { intent, title } of offers) if (intent === "take-theirs" || intent === "leave") expect(title).toContain("drop your edit");
     }),
     { numRuns: 80 },
   );
@@ -153,7 +160,7 @@ test("the first fix of an edited value keeps the edit", () => {
   fc.assert(
     fc.property(fc.constantFrom(...scalars), bases, fc.constantFrom("kubectl-edit", "ops"), ({ snapshot, path, value }, base, manager) => {
       const conflicting = edit(write(apply(snapshot), path, `${value}-theirs`, manager), path, `${value}-mine`, base);
-      const applied = apply(takeAndApply(conflicting, readMenu(conflicting, path).first));
+      const applied = apply(takeAndApply(conflicting, path, readMenu(conflicting, path).first));
       expect(readField(applied, readLive(applied).object, path)).toBe(`${value}-mine`);
     }),
     { numRuns: 40 },
@@ -168,10 +175,10 @@ test("after the first fix the autoscaler moves, and the next apply neither fails
     fc.property(fc.constantFrom(...scalable), fc.option(bases), fc.integer({ min: 20, max: 40 }), ({ snapshot }, base, count) => {
       const scaled = scale(apply(snapshot), count);
       const conflicting = base === null ? scaled : edit(scaled, path, 19, base);
-      const { first, fixes } = readMenu(conflicting, path);
-      const applied = apply(scale(takeAndApply(conflicting, first), count + 3));
+      const { first, offers } = readMenu(conflicting, path);
+      const applied = apply(scale(takeAndApply(conflicting, path, first), count + 3));
       expect(readField(applied, readLive(applied).object, path)).toBe(count + 3);
-      expect(fixes.at(-1)?.title).toBe(`Use the live value ${count} (pins a moving value)`);
+      expect(offers.find(({ intent }) => intent === "take-theirs")?.title).toMatch(/for now$|drop your edit/);
     }),
     { numRuns: 20 },
   );

@@ -1,4 +1,5 @@
 /** The first fix keeps the user's edit and holds at the next apply, and no fix or advice forces over an injected value. */
+
 import { execFileSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 import path from "node:path";
@@ -6,9 +7,11 @@ import { describe, expect, onTestFinished, test } from "vitest";
 import { parse } from "yaml";
 import type { JsonReport } from "../../../../server/cli/jsonReport.ts";
 import { applyEdits } from "../../../../shared/manifest/applyEdits.ts";
-import { checkDiagnostics, fixIds, fixTitles } from "../../../support/check.ts";
+import { checkDiagnostics, fixIds } from "../../../support/check.ts";
 import { cli } from "../../../support/cli.ts";
 import { folderWith } from "../../../support/folder.ts";
+import { listMenu, listOptions } from "../../../support/menu.ts";
+import { readMenu as readFixtureMenu } from "../../../support/resolutions.ts";
 import { type SessionFixture, startSession } from "../../../support/session.ts";
 
 const read = (name: string): string => readFileSync(path.join(import.meta.dirname, "../../../data/fixes", name), "utf8");
@@ -26,7 +29,7 @@ async function readMenu({ session }: SessionFixture, field: string) {
   await session.waitForLiveReads(uri);
   const finding = (await session.getDiagnostics(uri)).find(({ path: at }) => JSON.stringify(at.at(-1)).includes(field));
   if (finding === undefined) throw new Error(`no finding on ${field}`);
-  return { message: finding.message, fixes: await session.fixesAt(uri, finding.range) };
+  return { message: finding.message, fixes: await listMenu(session, uri, finding.range) };
 }
 
 function commit({ root, write }: SessionFixture, text: string): void {
@@ -73,10 +76,10 @@ describe("the user replaces a list item while an operator has added one", () => 
     arrange(fixture);
     const { message, fixes } = await readMenu(fixture, "users");
     expect(message).toContain('users is missing the item "monitoring", which "mq-operator" added, and the file removes the item "ledger"');
-    expect(fixes.map(({ title }) => title)).toEqual([
-      "Merge: add monitoring (then --force-conflicts once)",
-      expect.stringMatching(/^Copy flag to force-apply users \(drops others' items\)$/),
-      "Use the live value of users (undoes your edit)",
+    expect(fixes.map((fix) => [fix.title, ...listOptions(fix)])).toEqual([
+      ["Merge: keep both changes to users", "--force-conflicts"],
+      ["Keep mine: overwrite the live users", "--force-conflicts"],
+      ["Take theirs: drop your edit of users"],
     ]);
     expect(listUsers(applyEdits(edited, fixes[0]?.edits ?? []))).toEqual(["checkout", "refunds", "monitoring"]);
   });
@@ -91,7 +94,7 @@ describe("the user replaces a list item while an operator has added one", () => 
   });
 });
 
-test("a client-side apply takes the base from the last-applied annotation", () => {
+test("a client-side apply takes the base from the last-applied annotation", async () => {
   const fixture = (tolerations: string, mark: string): string => `
 //- manifest manager=kubectl-client-side-apply with=client-side
 kind: PodTemplate
@@ -113,19 +116,29 @@ template:
 `;
   const replaced = fixture("[{key: new, operator: Exists}]", 'replaces-list 💡 remove the item "theirs" from tolerations, added by "pool"');
   checkDiagnostics(replaced);
-  expect(fixTitles(replaced)[0]).toBe("Merge: add theirs to the file");
+  expect((await readFixtureMenu(replaced))[0]?.title).toBe("Merge: keep both changes to tolerations");
 });
 
-test("a count that the autoscaler moves is pinned last, and says so", () => {
+test("a count that the autoscaler moves is left to it first, and no value lasts", async () => {
   const fixture =
     "\n//- manifest\nkind: Deployment\nspec:\n  replicas: 3\n  paused: true\n//- live\nspec:\n  replicas: 5   # @kube-controller-manager=Update/scale\n";
-  expect(fixTitles(fixture)).toEqual([expect.stringMatching(/^Remove replicas/), "Use the live value 5 (pins a moving value)"]);
+  expect((await readFixtureMenu(fixture)).map(({ title }) => title)).toEqual([
+    "Leave it to them: remove replicas from the file",
+    "Take theirs: set replicas to 5, for now",
+    "Keep mine: overwrite replicas with 3, for now",
+  ]);
 });
 
-test("force is not offered where fewer replicas delete claims", () => {
+test("force is not recommended where fewer replicas delete claims, and says what it destroys", async () => {
   const spec = "  persistentVolumeClaimRetentionPolicy: {whenScaled: Delete}\n  volumeClaimTemplates: [{metadata: {name: data}}]\n";
   const fixture = `\n//- manifest\nkind: StatefulSet\nspec:\n  $0replicas: 1\n${spec}//- live\nspec:\n  replicas: 3   # @kubectl=Update/scale\n${spec}`;
-  expect(fixIds(fixture)).toEqual(["use-live-value", "drop-field"]);
+  const menu = await readFixtureMenu(fixture);
+  const { isRecommended, effects } = menu.find(({ id }) => id === "keep-mine")?.resolution ?? expect.unreachable();
+  expect([isRecommended, effects.some(({ consequences }) => consequences.some(({ isDestructive }) => isDestructive))]).toEqual([
+    false,
+    true,
+  ]);
+  expect(menu.map(({ id }) => id)).toEqual(expect.arrayContaining(["take-theirs", "leave"]));
 });
 
 test("a renamed claim template is not restored without its mount", () => {
@@ -147,12 +160,14 @@ describe("while an injected caBundle conflicts", () => {
     "live/b.yaml": `${settings}${owner}data: {level: debug}\n`,
   };
 
-  test.each(["caBundle", "namespaceSelector", "level"])("%s has neither a fix nor advice to force", async (field) => {
+  test.each(["caBundle", "namespaceSelector", "level"])("%s has neither a recommendation nor advice to force", async (field) => {
     const fixture = start(files);
     fixture.open(uri, manifest);
     const { message, fixes } = await readMenu(fixture, field);
     expect(fixes.length).toBeGreaterThan(0);
-    expect(JSON.stringify([message, fixes.map(({ copies }) => copies)])).not.toContain("--force-conflicts");
+    expect(JSON.stringify([message, fixes.filter(({ resolution }) => resolution?.isRecommended).map(listOptions)])).not.toContain(
+      "--force-conflicts",
+    );
   });
 
   test("the command line says why", async () => {

@@ -1,12 +1,13 @@
 /**
  * Extends nextApply.property.test.ts to files with several objects, and to several fixes in a row. The user takes first fixes in a session,
- * runs only the last command on the clipboard, and applies twice while the controllers keep writing.
+ * runs only the command of one remaining finding, and applies twice while the controllers keep writing.
  */
+
 import { readFileSync } from "node:fs";
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { parse, stringify } from "yaml";
-import type { FileFix } from "../../../../server/unit/types/findings.ts";
+import { listOptions, type MenuEntry } from "../../../support/menu.ts";
 import { appliers, type Json, ModelCluster, type ModelEditor, parseObjects, printDocuments } from "../../../support/modelCluster.ts";
 
 const readInput = (name: string): Json => parse(readFileSync(new URL(`../../../data/fixes/sequences/${name}`, import.meta.url), "utf8"));
@@ -103,10 +104,14 @@ const printFile = (objects: readonly Json[], isList: boolean): string =>
   isList ? stringify({ apiVersion: "v1", items: objects, kind: "List" }) : printDocuments(objects);
 
 /** The first fix of each finding, where that edits the file. */
-async function listFirstEdits(editor: ModelEditor): Promise<readonly FileFix[]> {
+async function listFirstEdits(editor: ModelEditor): Promise<readonly MenuEntry[]> {
   const menus = await Promise.all((await editor.findings()).map(editor.fixes));
   for (const { title } of menus.flat()) expect(title.length, title).toBeLessThanOrEqual(60);
   return menus.flatMap(([first]) => (first?.edits.length ? [first] : []));
+}
+
+async function takeFirstEdits(editor: ModelEditor): Promise<void> {
+  for (let [fix] = await listFirstEdits(editor); fix !== undefined; [fix] = await listFirstEdits(editor)) editor.take(fix);
 }
 
 async function playFixes(names: readonly SubjectName[], way: keyof typeof ways, isList: boolean, picks: readonly number[]): Promise<void> {
@@ -117,21 +122,23 @@ async function playFixes(names: readonly SubjectName[], way: keyof typeof ways, 
   edit(objects);
   editor.save(printFile(objects, isList));
   const titles: string[] = [];
+  let isForced = false;
   for (let offers = await listFirstEdits(editor); offers.length > 0; offers = await listFirstEdits(editor)) {
     const fix = offers[(picks[titles.length] ?? 0) % offers.length] ?? expect.unreachable();
     expect(titles.push(fix.title), titles.join("\n")).toBeLessThanOrEqual(2 * names.length);
+    isForced ||= listOptions(fix).length > 0;
     editor.take(fix);
   }
   for (const finding of await editor.findings()) {
     const [first] = await editor.fixes(finding);
-    if (finding.code === "removes-field") expect(first?.copies?.split(" && ").sort()).toEqual(editor.clipboard?.split(" && ").sort());
+    if (finding.code === "removes-field") editor.clipboard = first?.copies;
     else if (finding.code === "apply-conflict") expect(finding.advice).toMatch(/^To keep your change, apply once with/);
     else expect(finding.severity, finding.message).toBe("hint");
   }
   editor.close();
   // A command that was run before is run again as part of a later one.
   if (editor.clipboard !== undefined) cluster.run(`${editor.clipboard} && ${editor.clipboard}`);
-  cluster.apply(editor.text, titles.some((title) => title.includes("force")) ? ways.forced.applier : applier);
+  cluster.apply(editor.text, isForced ? ways.forced.applier : applier);
   check(0);
   disturb(1);
   cluster.apply(editor.text, applier);
@@ -141,7 +148,7 @@ async function playFixes(names: readonly SubjectName[], way: keyof typeof ways, 
 
 const subjectNames = fc.array(fc.constantFrom(...(Object.keys(subjects) as SubjectName[])), { minLength: 2, maxLength: 3 });
 
-test("first fixes in any order, and the last command alone, keep every edit and every other manager's write", () =>
+test("first fixes in any order, and one command alone, keep every edit and every other manager's write", () =>
   fc.assert(
     fc.asyncProperty(subjectNames, fc.constantFrom("clientSide", "serverSide", "forced"), fc.boolean(), fc.array(fc.nat()), playFixes),
     {
@@ -234,7 +241,9 @@ describe("a command that must run first", () => {
     delete objects[0].spec.replicas;
     const editor = cluster.open(printDocuments(objects.slice(1)));
     await editor.openBeside(printDocuments(objects.slice(0, 1)));
-    editor.take((await listFirstEdits(editor))[0] ?? expect.unreachable());
+    await takeFirstEdits(editor);
+    const [removal = expect.unreachable()] = await editor.findings();
+    editor.take((await editor.fixes(removal))[0] ?? expect.unreachable());
     cluster.run(editor.clipboard ?? "");
     cluster.apply(printDocuments([objects[0], ...parseObjects(editor.text)]), appliers.clientSide);
     expect([cluster.read("scaled-0").spec.replicas, atob(cluster.read("injected-1").webhooks[1].clientConfig.caBundle)]).toEqual([

@@ -1,9 +1,11 @@
 /** Fixes are tried before they are offered, and ordered by what the user most likely wants. */
+
 import { readFileSync } from "node:fs";
 import path from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { applyEdits } from "../../../../shared/manifest/applyEdits.ts";
 import { checkFixAll, fixIds } from "../../../support/check.ts";
+import { listMenu } from "../../../support/menu.ts";
 import { startSession } from "../../../support/session.ts";
 
 const read = (name: string): string => readFileSync(path.resolve(import.meta.dirname, "../../../data", name), "utf8");
@@ -20,15 +22,17 @@ async function askAt(word: string, opened: string, text = opened, settings = {})
   session.save("app.yaml");
   await session.waitForLiveReads("app.yaml");
   const start = text.indexOf(word);
-  const fixes = await session.fixesAt("app.yaml", { start, end: start });
+  const fixes = await listMenu(session, "app.yaml", { start, end: start });
   return { fixes, ids: fixes.map(({ id }) => id), hover: (await session.hoverAt("app.yaml", start))?.markdown };
 }
 
 test("a flag with another value is one changed item", async () => {
   const { fixes, ids } = await askAt("args:", manifest);
-  expect(ids).toEqual(["use-live-value"]);
+  expect(ids).toContain("take-theirs");
   expect(fixes[0]?.findings[0]?.message).toContain('"--log=debug" to "--log=info"');
-  expect(applyEdits(manifest, fixes[0]?.edits ?? [])).toBe(manifest.replace("--log=info", "--log=debug"));
+  expect(applyEdits(manifest, fixes.find(({ id }) => id === "take-theirs")?.edits ?? [])).toBe(
+    manifest.replace("--log=info", "--log=debug"),
+  );
 });
 
 test.each(["args:", "--port", "key: pool"])("the hover at %s says that the list is owned as a whole", async (word) => {
@@ -37,20 +41,22 @@ test.each(["args:", "--port", "key: pool"])("the hover at %s says that the list 
 
 const unscaled = manifest.replace(/ {2}replicas.*\n/, "").replace(/ {6}tolerations:.*NoSchedule\n/s, "");
 
-test("force comes last, unless the user has just changed that value", async () => {
-  expect((await askAt("memory:", unscaled)).ids).toEqual(["use-live-value", "drop-field", "force"]);
+test("force is not recommended for a value that the user has not changed, and comes first for one that they have", async () => {
   const raised = unscaled.replace("256Mi", "1Gi");
-  expect((await askAt("memory:", unscaled, raised)).ids).toEqual(["force", "use-live-value", "drop-field"]);
-  expect((await askAt("args:", unscaled, raised)).ids).toEqual(["use-live-value", "force"]);
+  const recommendsForce = async (word: string, text: string): Promise<boolean> =>
+    (await askAt(word, unscaled, text)).fixes.some(({ id, resolution }) => id === "keep-mine" && resolution?.isRecommended);
+  expect(await recommendsForce("memory:", unscaled)).toBe(false);
+  expect(await recommendsForce("args:", raised)).toBe(false);
+  expect((await askAt("memory:", unscaled, raised)).ids[0]).toBe("keep-mine");
 });
 
 test("force is not offered for a grown volume claim, nor for what is applied with it", async () => {
   const claim = read("fixes/grownClaim/manifest.yaml");
-  expect((await askAt("storage:", claim)).ids).toEqual(["use-live-value"]);
+  expect((await askAt("storage:", claim)).ids).toEqual(["take-theirs"]);
   const byHelm = { apply: { manager: "helm", with: "server-side" } };
   const both = `${unscaled}---\n${claim}`;
-  expect((await askAt("memory:", unscaled, unscaled, byHelm)).ids).toContain("force");
-  expect((await askAt("memory:", both, both, byHelm)).ids).toEqual(["use-live-value", "drop-field"]);
+  expect((await askAt("memory:", unscaled, unscaled, byHelm)).ids).toContain("keep-mine");
+  expect((await askAt("memory:", both, both, byHelm)).ids.toSorted()).toEqual(["leave", "take-theirs"]);
 });
 
 test("a fix that would cause another error is neither offered nor part of fix all", () => {

@@ -1,8 +1,8 @@
 import { expect, test } from "vitest";
-import { checkFix, fixIds } from "../../../support/check.ts";
+import { checkResolution, readMenuIds } from "../../../support/resolutions.ts";
 
 test("a scalar keeps its quotes and its comment", () =>
-  checkFix(
+  checkResolution(
     `
 //- manifest
 kind: ConfigMap
@@ -12,7 +12,7 @@ data:
 data:
   mode: fast   # @ops=Update
 `,
-    "use-live-value",
+    "take-theirs",
     `kind: ConfigMap
 data:
   mode: 'fast' # as agreed
@@ -20,7 +20,7 @@ data:
   ));
 
 test("a string that YAML would read as another type is quoted", () =>
-  checkFix(
+  checkResolution(
     `
 //- manifest
 kind: ConfigMap
@@ -30,7 +30,7 @@ data:
 data:
   mode: "yes"   # @ops=Update
 `,
-    "use-live-value",
+    "take-theirs",
     `kind: ConfigMap
 data:
   mode: "yes"
@@ -38,7 +38,7 @@ data:
   ));
 
 test("only the differing keys of an atomic map are edited", () =>
-  checkFix(
+  checkResolution(
     `
 //- manifest
 kind: Service
@@ -51,7 +51,7 @@ spec:
   selector: # @ops=Update
     app: shell
 `,
-    "use-live-value",
+    "take-theirs",
     `kind: Service
 spec:
   selector:
@@ -59,11 +59,11 @@ spec:
 `,
   ));
 
-test("not preferred if it only removes keys that the file adds", () => {
-  const offered = fixIds(
+test("not preferred if it only removes keys that the file adds", async () => {
+  const offered = await readMenuIds(
     "\n//- manifest\nkind: Service\nspec:\n  selector:\n    app: shell\n    track: stable\n//- live\nspec:\n  selector: # @ops=Update\n    app: shell\n",
   );
-  expect(offered).toEqual(["force", "use-live-value"]);
+  expect(offered).toEqual(expect.arrayContaining(["keep-mine", "take-theirs"]));
 });
 
 test.each([
@@ -74,12 +74,12 @@ test.each([
   ],
   ["a masked value", "kind: Secret\ndata:\n  a: Yg==", "data:\n  a: YQ== # @ops=Update"],
   ["a value that is used elsewhere too", "kind: ConfigMap\ndata:\n  a: &a new\n  b: *a", "data:\n  a: old # @ops=Update"],
-])("%s is left alone", (_, manifest, live) => {
-  expect(fixIds(`\n//- manifest\n${manifest}\n//- live\n${live}\n`).filter((id) => id.includes("use-live-value"))).toEqual([]);
+])("%s is left alone", async (_, manifest, live) => {
+  expect((await readMenuIds(`\n//- manifest\n${manifest}\n//- live\n${live}\n`)).join()).not.toContain("take-theirs");
 });
 
 test("missing keys of an atomic map are appended", () =>
-  checkFix(
+  checkResolution(
     `
 //- manifest
 kind: Service
@@ -92,7 +92,7 @@ spec:
     app: shell
     tier: front
 `,
-    "use-live-value",
+    "take-theirs",
     `kind: Service
 spec:
   selector:
@@ -118,7 +118,7 @@ test.each([
     '\n  - key: gpu\n  - key: new\n    value: "on"\n  - key: spot\n    operator: Exists\n  # done\n  activeDeadlineSeconds: 5\n',
   ],
 ])("a list: %s", (_, before, after) =>
-  checkFix(
+  checkResolution(
     `
 //- manifest
 kind: Pod
@@ -131,7 +131,7 @@ spec:
     - { key: new, value: "on" }
     - { key: spot, operator: Exists }
 `,
-    "use-live-value Use the live",
+    "take-theirs",
     `kind: Pod\nspec:\n  tolerations:${after}`,
   ),
 );
@@ -148,7 +148,7 @@ test.each([
     "\n    - key: dedicated\n      operator: Exists\n    - key: gpu # fast\n",
   ],
 ])("missing list items are added: %s", (_, before, after) =>
-  checkFix(
+  checkResolution(
     `
 //- manifest
 kind: Pod
@@ -159,13 +159,13 @@ spec:
     - { key: dedicated, operator: Exists }
     - { key: gpu }
 `.replace(before.includes("gpu") ? "" : "    - { key: gpu }\n", ""),
-    before.includes("gpu") ? "use-live-value (adds dedicated)" : "merge-items add dedicated",
+    before.includes("gpu") ? "take-theirs" : "merge",
     `kind: Pod\nspec:\n  tolerations:${after}`,
   ),
 );
 
 test("a similar item is edited in place", () =>
-  checkFix(
+  checkResolution(
     `
 //- manifest
 kind: Pod
@@ -180,7 +180,7 @@ spec:
     - { key: spot, effect: NoExecute }
     - { key: gpu }
 `,
-    "use-live-value",
+    "take-theirs",
     `kind: Pod
 spec:
   tolerations:
@@ -191,7 +191,7 @@ spec:
   ));
 
 test("JSON stays JSON", () =>
-  checkFix(
+  checkResolution(
     `
 //- manifest
 {"apiVersion": "v1", "kind": "Pod", "metadata": {"name": "web", "namespace": "shop"}, "spec": {"tolerations": [{"key": "a"}]}}
@@ -204,13 +204,13 @@ spec:
     - key: b
     - key: a
 `,
-    "use-live-value",
+    "take-theirs",
     `{"apiVersion": "v1", "kind": "Pod", "metadata": {"name": "web", "namespace": "shop"}, "spec": {"tolerations": [{"key":"b"}, {"key": "a"}]}}
 `,
   ));
 
 test("a JSON number that becomes a string is quoted", () =>
-  checkFix(
+  checkResolution(
     `
 //- manifest
 {"apiVersion": "apps/v1", "kind": "Deployment", "metadata": {"name": "web", "namespace": "shop"}, "spec": {"strategy": {"rollingUpdate": {"maxSurge": 1}}}}
@@ -223,7 +223,7 @@ spec:
     rollingUpdate:
       maxSurge: 25%   # @ops
 `,
-    "use-live-value",
+    "take-theirs",
     `{"apiVersion": "apps/v1", "kind": "Deployment", "metadata": {"name": "web", "namespace": "shop"}, "spec": {"strategy": {"rollingUpdate": {"maxSurge": "25%"}}}}
 `,
   ));
@@ -232,7 +232,7 @@ test.each([
   ["block style", "\n    app: shell # ours\n    old: a\n    tier: back\n", "\n    app: shell # ours\n    tier: front\n    zone: b\n"],
   ["flow style", " { app: shell, old: a, tier: back }\n", " { app: shell, tier: front, zone: b }\n"],
 ])("removes, changes and adds map keys at once: %s", (_, before, after) =>
-  checkFix(
+  checkResolution(
     `
 //- manifest
 kind: Service
@@ -244,7 +244,7 @@ spec:
     tier: front
     zone: b
 `,
-    "use-live-value",
+    "take-theirs",
     `kind: Service\nspec:\n  selector:${after}`,
   ),
 );

@@ -2,7 +2,6 @@
 
 import { describe, expect, test } from "vitest";
 import { parse } from "yaml";
-import { listSimulatedFixes } from "../../../../server/checks/fixes/fixes.ts";
 import { findDispute } from "../../../../server/checks/resolutions/dispute.ts";
 import { listProposals } from "../../../../server/checks/resolutions/proposals.ts";
 import { recommendIntent } from "../../../../server/checks/resolutions/recommendation.ts";
@@ -135,7 +134,7 @@ spec:
 `).snapshots;
   const finding = snapshot && checkSnapshot(snapshot).find(({ code }) => code === "takes-over");
   if (snapshot === undefined || finding === undefined) throw new Error("the fixture overwrites nothing");
-  expect(listSimulatedFixes({ ...finding, snapshot }).some(({ id }) => id === "drop-field")).toBe(isOffered);
+  expect(finding.contested?.offers.some(({ title }) => title.startsWith("Leave it to them: remove"))).toBe(isOffered);
   expect(finding.advice?.includes("remove the line")).toBe(isOffered);
 });
 

@@ -1,7 +1,8 @@
 import { describe, expect, test } from "vitest";
 import { checkSnapshot } from "../../../../server/checks/rules/check.ts";
-import { checkDiagnostics, fixIds } from "../../../support/check.ts";
+import { checkDiagnostics } from "../../../support/check.ts";
 import { readFixture } from "../../../support/fixture.ts";
+import { readMenuIds } from "../../../support/resolutions.ts";
 
 describe("another manager owns a different value", () => {
   test("the autoscaler", () =>
@@ -450,11 +451,11 @@ data:
 `;
   const said = (fixture: string): string => readFixture(fixture).snapshots.flatMap((one) => checkSnapshot(one))[0]?.message ?? "";
 
-  test("a backup tool's field: force in the deployer's syntax, and no drop-field fix", () => {
+  test("a backup tool's field: force in the deployer's syntax, and no offer to leave it", async () => {
     const restored = changed("gkebackup=Update", "pulumi-kubernetes-1a2b");
     expect(said(restored)).toContain('a restore by "gkebackup" set data.mode');
     expect(said(restored)).toContain('pulumi.com/patchForce: "true"');
-    expect(fixIds(restored.replace("mode: fast", "mode: f$0ast"))).not.toContain("drop-field");
+    expect(await readMenuIds(restored.replace("mode: fast", "mode: f$0ast"))).not.toContain("leave");
   });
 
   test("a deployer that applied the whole object under another name: apply under that name", () => {

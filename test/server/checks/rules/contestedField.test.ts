@@ -3,7 +3,7 @@ import { buildHover } from "../../../../server/checks/hovers/hover.ts";
 import { checkSnapshot } from "../../../../server/checks/rules/check.ts";
 import { updateOwnershipHistory } from "../../../../shared/ownership/fields/ownershipChanges.ts";
 import type { LiveObject, OwnershipChange } from "../../../../shared/ownership/snapshot.ts";
-import { checkDiagnostics, fixTitles } from "../../../support/check.ts";
+import { checkDiagnostics } from "../../../support/check.ts";
 import { readFixture } from "../../../support/fixture.ts";
 
 const seen = (versions: readonly string[], live: string, mark = "", options = "manager=ci"): string => `
@@ -81,7 +81,11 @@ describe("the count of flips", () => {
     expect(findings).toMatchObject([{ code: "takes-over", message: expect.stringContaining("so the overwriting goes on (2 times") }]);
   });
   test("comes with the fix that leaves the field to the other manager, unless that is a person", () => {
-    expect(fixTitles(heldByFile)).toEqual(["Leave replicas to its owner (resets it to 1 at first)"]);
-    expect(fixTitles(heldByFile.replace("@scaler", "@kubectl-edit"))).toEqual([]);
+    const listIntents = (source: string): readonly string[] =>
+      readFixture(source)
+        .snapshots.flatMap(checkSnapshot)
+        .flatMap(({ contested }) => contested?.offers.map(({ intent }) => intent) ?? []);
+    expect(listIntents(heldByFile)).toContain("leave");
+    expect(listIntents(heldByFile.replace("@scaler", "@kubectl-edit"))).not.toContain("leave");
   });
 });

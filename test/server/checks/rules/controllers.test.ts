@@ -1,7 +1,6 @@
 /** A field that a controller keeps writing is left to it, and an ignore rule for that controller does not hide the user's edits unnoticed. */
 
 import { expect, onTestFinished, test } from "vitest";
-import { listSimulatedFixes } from "../../../../server/checks/fixes/fixes.ts";
 import { checkSnapshot } from "../../../../server/checks/rules/check.ts";
 import { toControllerObject } from "../../../../server/repository/deployers/deployer.ts";
 import { runRelease } from "../../../../server/repository/deployers/flux/releaseRun.ts";
@@ -12,13 +11,14 @@ import { fromPlainJson } from "../../../../shared/fieldpath/value.ts";
 import { decodeLiveObject, type Snapshot } from "../../../../shared/ownership/snapshot.ts";
 import { shallowHistoryOf } from "../../../support/commitHistory.ts";
 import { readFixture } from "../../../support/fixture.ts";
+import { listMenu } from "../../../support/menu.ts";
 import { startSession } from "../../../support/session.ts";
 
 const readSnapshot = (source: string): Snapshot => readFixture(source).snapshots[0] ?? expect.unreachable();
 
 function findFirstAdviceAndFix(snapshot: Snapshot): readonly (string | undefined)[] {
   const finding = checkSnapshot(snapshot).find(({ managers }) => managers.length > 0) ?? expect.unreachable();
-  return [finding.advice, listSimulatedFixes({ ...finding, snapshot })[0]?.id];
+  return [finding.advice, finding.contested?.offers[0]?.intent];
 }
 
 const createReplicaConflict = (applier: string, manager: string): Snapshot =>
@@ -40,7 +40,7 @@ test.each(["flagger", "Reloader", "kyverno", "background-controller", "db-operat
     for (const applier of ["manager=ci", "manager=ci force=on"])
       expect(findFirstAdviceAndFix(createReplicaConflict(applier, manager))).toEqual([
         expect.stringMatching(/^(?:Remove the line to|To leave it to [^,]*, remove the line)/),
-        "drop-field",
+        "leave",
       ]);
   },
 );
@@ -55,15 +55,16 @@ test.each([
   expect(firstAdvice).toMatch(advice);
 });
 
-test.each([
-  ["db-operator", "Remove replicas from the file (drops your edit)"],
-  ["keda", "Remove replicas from the file (0 stays; 1 in a new cluster)"],
-])("the fix that leaves an edited value to %s is not preferred, and says whether the edit could last", (manager, title) => {
-  const committed = fromPlainJson({ spec: { replicas: 1 } });
-  const snapshot = { ...createReplicaConflict("manager=ci", manager), committed: shallowHistoryOf([committed]) };
-  const [finding = expect.unreachable()] = checkSnapshot(snapshot);
-  expect(listSimulatedFixes({ ...finding, snapshot })).toContainEqual(expect.objectContaining({ title, preferred: false }));
-});
+test.each(["db-operator", "keda"])(
+  "leaving an edited value to %s is not recommended, and its title says that it drops the edit",
+  (manager) => {
+    const committed = fromPlainJson({ spec: { replicas: 1 } });
+    const snapshot = { ...createReplicaConflict("manager=ci", manager), committed: shallowHistoryOf([committed]) };
+    const [finding = expect.unreachable()] = checkSnapshot(snapshot);
+    const title = "Leave it to them: drop your edit of replicas";
+    expect(finding.contested?.offers).toContainEqual(expect.objectContaining({ title, isRecommended: false }));
+  },
+);
 
 test("the advice on an edited value names force only where it can be withheld", () => {
   const committed = fromPlainJson({ spec: { replicas: 1 } });
@@ -77,8 +78,8 @@ test("the role that the user sets decides", () => {
     const snapshot = createReplicaConflict("manager=ci", manager);
     return { ...snapshot, names: { ...snapshot.names, roles: { [manager]: role } } };
   };
-  expect(findFirstAdviceAndFix(withRole("tuner", "controller"))).toEqual(["Remove the line to keep 0", "drop-field"]);
-  expect(findFirstAdviceAndFix(withRole("db-operator", "unknown"))[1]).toBe("use-live-value");
+  expect(findFirstAdviceAndFix(withRole("tuner", "controller"))).toEqual(["Remove the line to keep 0", "leave"]);
+  expect(findFirstAdviceAndFix(withRole("db-operator", "unknown"))[1]).toBe("take-theirs");
 });
 
 const createSelectorFight = (applier: string, selector: string, deployer = ""): Snapshot =>
@@ -103,7 +104,7 @@ const application =
 test("a map that its controller has replaced is removed from the file", () => {
   expect(findFirstAdviceAndFix(createSelectorFight("manager=ci", "{app: web-primary}"))).toEqual([
     "Remove it from the file to leave it to Flagger",
-    "drop-field",
+    "leave",
   ]);
 });
 
@@ -243,5 +244,6 @@ test("in the editor, an ignore rule is the first fix for a map that a controller
   await session.getDiagnostics("app/web.yaml");
   await session.waitForLiveReads("app/web.yaml");
   const finding = (await session.getDiagnostics("app/web.yaml")).find(({ code }) => code === "replaces-list") ?? expect.unreachable();
-  expect((await session.fixesAt("app/web.yaml", finding.range))[0]?.title).toBe("Leave selector to Flagger: add an ignore rule");
+  const menu = await listMenu(session, "app/web.yaml", finding.range);
+  expect(menu[0]?.resolution?.editTexts).toEqual(["for selector, add an ignore rule in app.yaml"]);
 });

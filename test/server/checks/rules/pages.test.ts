@@ -10,13 +10,22 @@ import { rulePages, strayPages } from "../../../../scripts/ruleDocs.ts";
 import { checkSnapshot } from "../../../../server/checks/rules/check.ts";
 import { rules } from "../../../../server/checks/rules/rules.ts";
 import { unitRules } from "../../../../server/checks/rules/unitRules.ts";
-import { checkDiagnostics, titleOf } from "../../../support/check.ts";
+import { applied, checkDiagnostics, offersAt } from "../../../support/check.ts";
 import { cli } from "../../../support/cli.ts";
-import { readFixture } from "../../../support/fixture.ts";
+import { readFixture, withFixtureDefaults } from "../../../support/fixture.ts";
 import { folderWith } from "../../../support/folder.ts";
+import { readMenu } from "../../../support/resolutions.ts";
 
 const folder = path.resolve(import.meta.dirname, "../../../data/rules");
 const codes = rules.map(({ code }) => code);
+
+/** The title of the fix or resolution that turns the manifest into `after`. */
+async function findTitle(source: string, after: string): Promise<string> {
+  const fixture = readFixture(source);
+  const isContested = fixture.snapshots.flatMap(checkSnapshot).some(({ contested }) => contested !== undefined);
+  const menu = isContested ? await readMenu(source) : offersAt(fixture);
+  return menu.find(({ edits }) => applied(fixture.text, edits) === withFixtureDefaults(after))?.title ?? expect.unreachable(after);
+}
 
 test("each rule's example matches its recorded findings and fixes", async () => {
   for (const code of codes) {
@@ -24,13 +33,14 @@ test("each rule's example matches its recorded findings and fixes", async () => 
     const source = readFileSync(file, "utf8");
     expect(source, file).toContain(` ${code} `);
     const messages = readFixture(source).snapshots.flatMap((snapshot) => checkSnapshot(snapshot).map(({ message }) => message));
-    const answered = source
+    const sections = source
       .replace(/^( *\^+ \w+ [\w.-]+(?: 💡)?) .*$/gmu, (_, mark: string) => `${mark} ${messages.shift()}`)
-      .split(/^(?=\/\/- )/m)
-      .map((section) =>
-        section.replace(/^\/\/- after [^\n]*\n(.*)/s, (_, after: string) => `//- after ${titleOf(source, after)}\n${after}`),
-      )
-      .join("");
+      .split(/^(?=\/\/- )/m);
+    let answered = "";
+    for (const section of sections) {
+      const [, after] = /^\/\/- after [^\n]*\n(.*)/s.exec(section) ?? [];
+      answered += after === undefined ? section : `//- after ${await findTitle(source, after)}\n${after}`;
+    }
     checkDiagnostics(answered);
     await expect.soft(answered, code).toMatchFileSnapshot(file);
   }

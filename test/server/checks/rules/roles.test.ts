@@ -1,12 +1,13 @@
 /** The role of each managedFields entry, and what follows from it. test/cluster/formerDeployers.test.ts carries the cures out. */
+
 import { describe, expect, test } from "vitest";
 import { checkSnapshot } from "../../../../server/checks/rules/check.ts";
 import { printPath } from "../../../../shared/fieldpath/printPath.ts";
 import type { Finding } from "../../../../shared/ownership/finding.ts";
 import { getManagerRole } from "../../../../shared/ownership/roles.ts";
 import type { Snapshot } from "../../../../shared/ownership/snapshot.ts";
-import { checkFix, fixTitles } from "../../../support/check.ts";
 import { readFixture } from "../../../support/fixture.ts";
+import { checkResolution } from "../../../support/resolutions.ts";
 
 function readSnapshot(source: string, overrides: Partial<Snapshot> = {}): Snapshot {
   const [snapshot] = readFixture(source).snapshots;
@@ -124,7 +125,7 @@ spec:
     expect(finding?.advice).toContain("the next apply then deletes labels.tier and env[A].");
     expect(finding?.advice).toContain("Removing replicas would cut replicas from 6 to 1");
     expect(finding?.command?.preview?.filter((sentence) => sentence.includes(' with "helm"'))).toHaveLength(2);
-    expect(fixTitles(deployment())[0]).toBe("Copy command to take over from Helm…");
+    expect(finding?.contested?.offers[0]?.title).toBe("Take over from Helm");
   });
 
   test("an ignore for one place leaves the others", () => {
@@ -171,7 +172,7 @@ spec:
     expect(check(suspended("force=off"))[0]?.command?.line).toContain('{"op":"remove","path":"/spec/suspend"}'));
 
   test("is kept with the map that the file lacks, and without the others' keys in it", () =>
-    checkFix(
+    checkResolution(
       `
 //- manifest
 kind: ConfigMap
@@ -187,7 +188,7 @@ metadata:
     b: x        # @kubectl-annotate=Update
     theirs: x   # @some-operator=Update
 `,
-      "keep-hand-edit",
+      "take-theirs",
       "kind: ConfigMap\nmetadata:\n  name: web\n  namespace: shop\n  annotations:\n    a: x\n    b: x\n",
     ));
 });

@@ -3,7 +3,7 @@ import { checkSnapshot } from "../../../../server/checks/rules/check.ts";
 import { predict } from "../../../../shared/ownership/predict.ts";
 import { maskSecret } from "../../../../shared/ownership/secrets.ts";
 import { decodeLiveObject } from "../../../../shared/ownership/snapshot.ts";
-import { checkDiagnostics, checkFix, fixIds } from "../../../support/check.ts";
+import { checkDiagnostics, checkFix, checkFixAll } from "../../../support/check.ts";
 import { readFixture } from "../../../support/fixture.ts";
 
 const policy = (ports: string, owner: string): string => `
@@ -54,12 +54,10 @@ describe("a conflict names an equivalent value as its cause", () => {
       policy("  ingress:\n  ^^^^^^^ error apply-conflict 💡 defaults that the cluster filled in\n  - ports:\n    - port: 80", "other"),
     );
   });
-  test("using the live spelling is the preferred fix, and keeps comments", () => {
+  test("using the live spelling is part of fix all, and keeps comments", () => {
     const source = policy(plain, "other");
-    expect(fixIds(source)[0]).toBe("★ use-live-value");
-    checkFix(
+    checkFixAll(
       source,
-      "use-live-value",
       "kind: NetworkPolicy\nspec:\n  podSelector: {}\n  ingress:\n  - ports:\n    - port: 80 # the web\n      protocol: TCP\n\n",
     );
   });

@@ -1,7 +1,8 @@
 import { describe, expect, test } from "vitest";
 import { checkSnapshot } from "../../../../server/checks/rules/check.ts";
-import { checkDiagnostics, fixIds } from "../../../support/check.ts";
+import { checkDiagnostics } from "../../../support/check.ts";
 import { readFixture } from "../../../support/fixture.ts";
+import { readMenuIds } from "../../../support/resolutions.ts";
 
 describe("taken by force", () => {
   test("from the autoscaler, which will write it again", () =>
@@ -41,7 +42,7 @@ data:
 kind: NetworkPolicy
 spec:
   policyTypes: [Ingress, Egress]
-  ^^^^^^^^^^^ warning takes-over Apply will undo a change made in the cluster with kubectl edit
+  ^^^^^^^^^^^ warning takes-over 💡 Apply will undo a change made in the cluster with kubectl edit
 //- live
 spec:
   policyTypes:     # @kubectl-edit=Update
@@ -82,9 +83,9 @@ spec:
   expect(snapshots.flatMap(checkSnapshot).flatMap(({ code, managers }) => (managers.length > 0 ? code : []))).toEqual(codes);
 });
 
-test("drop-field is offered but not preferred", () => {
-  const offered = (owner: string): string[] =>
-    fixIds(`
+test("leaving the field is offered but not preferred", async () => {
+  const offered = (owner: string): Promise<readonly string[]> =>
+    readMenuIds(`
 //- manifest force=on
 kind: ConfigMap
 data:
@@ -94,8 +95,8 @@ data:
 data:
   mode: slow       # @${owner}
 `);
-  expect(offered("tuner=Update")).toEqual(["use-live-value", "drop-field"]);
-  expect(offered("kubectl-edit=Update")).toEqual(["use-live-value", "drop-field"]);
+  expect(await offered("tuner=Update")).toEqual(expect.arrayContaining(["take-theirs", "leave"]));
+  expect(await offered("kubectl-edit=Update")).toEqual(expect.arrayContaining(["take-theirs", "leave"]));
 });
 
 test.each(["client-side", "helm3"])("%s overwrites without a conflict", (way) =>

@@ -1,6 +1,8 @@
 /** A lens or hover never says of one object that the apply changes nothing, where a reader takes that for its overlay or release. */
+
 import { expect, onTestFinished, test } from "vitest";
 import { applyEdits } from "../../../../shared/manifest/applyEdits.ts";
+import { listMenu } from "../../../support/menu.ts";
 import { startSession } from "../../../support/session.ts";
 
 const configMap = (name: string, color: string): string =>
@@ -103,6 +105,6 @@ test("a rotated password that the file would put back is a loss on the lens and 
   expect(lenses[0]).toContain("data loss");
   expect(JSON.stringify(await session.getStatus("db.yaml"))).toMatch(/data loss/i);
   const start = text.indexOf("password");
-  const [fix] = await session.fixesAt("db.yaml", { start, end: start });
+  const fix = (await listMenu(session, "db.yaml", { start, end: start })).find(({ id }) => id === "leave");
   expect(applyEdits(text, fix?.edits ?? [])).toBe(text.replace("  password: placeholder\n", ""));
 });

@@ -1,7 +1,9 @@
 /** Warnings and advice that depend on more than the open file reach the editor. */
+
 import { readFileSync } from "node:fs";
 import { expect, onTestFinished, test } from "vitest";
 import { toYaml } from "../../../support/environments.ts";
+import { listMenu } from "../../../support/menu.ts";
 import { repositoryIn } from "../../../support/repository.ts";
 import { startSession } from "../../../support/session.ts";
 
@@ -43,7 +45,7 @@ const createEntry = (manager: string, operation: string, field: string) => ({
 const managedFields = [createEntry("kubectl", "Apply", "selector"), createEntry("db-operator", "Update", "replicas")];
 
 test.each([
-  ["a plain manifest, by its commit,", {}, {}, ["Remove replicas from the file (drops your edit)"]],
+  ["a plain manifest, by its commit,", {}, {}],
   [
     "a base of two overlays, by the last apply,",
     {
@@ -52,9 +54,8 @@ test.each([
       "test/kustomization.yaml": "namespace: test\nresources: [../base]\n",
     },
     { annotations: { "kubectl.kubernetes.io/last-applied-configuration": JSON.stringify(createDeployment(1)) } },
-    ["Remove replicas in prod only (drops your edit)", "Remove it (drops your edit), also for test"],
   ],
-])("leaving an edited field of %s to a controller says that it drops the edit", async (_, overlays, liveMetadata, titles) => {
+])("leaving an edited field of %s to a controller says that it drops the edit", async (_, overlays, liveMetadata) => {
   const [name, committed] = ["base/web.yaml", toYaml(createDeployment(1))];
   const { session, open, ...folder } = startSession({
     ...overlays,
@@ -70,6 +71,8 @@ test.each([
   await session.waitForLiveReads(name);
   const conflict = (await session.getDiagnostics(name)).find(({ code }) => code === "apply-conflict") ?? expect.unreachable();
   expect(conflict.message).toMatch(/To keep your change, .* remove the line \(drops your edit\)/);
-  const removals = (await session.fixesAt(name, conflict.range)).filter(({ id }) => id === "drop-field" || id === "leave-field");
-  expect(removals.map(({ title, preferred }) => ({ title, preferred }))).toEqual(titles.map((title) => ({ title, preferred: false })));
+  const removals = (await listMenu(session, name, conflict.range)).filter(({ id }) => id === "leave");
+  expect(removals.map(({ title, preferred }) => ({ title, preferred }))).toEqual([
+    { title: "Leave it to them: drop your edit of replicas", preferred: false },
+  ]);
 });

@@ -5,6 +5,7 @@ import { afterEach, expect, test, vi } from "vitest";
 import { createFakeCluster } from "../../../support/cluster.ts";
 import { folderWith } from "../../../support/folder.ts";
 import { helmText, pathWithHelm } from "../../../support/helm.ts";
+import { listMenu } from "../../../support/menu.ts";
 import { listSkipped } from "../../../support/plans.ts";
 import { type SessionFixture, startSession } from "../../../support/session.ts";
 
@@ -66,7 +67,7 @@ test("a half-typed line in a template keeps the findings and has no fixes, until
   expect(before).toHaveLength(1);
   it.session.change(web, `${template}      hostname: {{ .Values.ho.name }}\n`, 2);
   expect(await told(it, environment, prod)).toEqual(before);
-  expect(await it.session.fixesAt(environment, rangeOf(prod, '"replicas"'))).toEqual([]);
+  expect(await listMenu(it.session, environment, rangeOf(prod, '"replicas"'))).toEqual([]);
   it.session.save(web);
   expect(await told(it, environment, prod)).toEqual([]);
   expect((await it.session.getStatus(web))?.tooltip).toMatch(/^Not checked/);
@@ -126,10 +127,9 @@ test("findings, hovers and fixes are located at the value or the template line",
   // It is overridden elsewhere, so it affects no object.
   expect(await hover("shop/values.yaml", values, "replicas")).toBeUndefined();
 
-  const fixes = await it.session.fixesAt(environment, rangeOf(prod, '"replicas"'));
-  expect(fixes[0]?.drawback).toBeUndefined();
-  expect(fixes.at(-1)).toMatchObject({
-    title: "Use the live value 5 (pins a moving value)",
+  const fixes = await listMenu(it.session, environment, rangeOf(prod, '"replicas"'));
+  expect(fixes.find(({ id }) => id === "take-theirs")).toMatchObject({
+    title: "Take theirs: set replicas to 5, for now",
     edits: [{ range: rangeOf(prod, "3"), newText: "5" }],
   });
 });

@@ -1,7 +1,9 @@
-/** The command that forces an apply names the file, so it is offered only while the file on disk is what the editor shows. */
+/** The command that forces an apply names the file, so it is given only if that file is all that is applied. */
+
 import { expect, test } from "vitest";
 import { findBundledKind } from "../../../../shared/schema/bundled.ts";
 import { liveCluster } from "../../../support/cluster.ts";
+import { findApplyLine } from "../../../support/menu.ts";
 import { startSession } from "../../../support/session.ts";
 import { now, objectOf } from "../../../support/snapshots.ts";
 
@@ -20,11 +22,9 @@ async function commandFor(saved: Readonly<Record<string, string>>, opened = text
     open("web.yaml", opened);
     session.setVisible(["web.yaml"]);
     await session.waitForLiveReads("web.yaml");
-    const fixes = await session.fixesAt("web.yaml", { start: 0, end: opened.length });
-    return fixes
-      .find(({ id }) => id === "force")
-      ?.copies?.replace(root, "")
-      .replace(/'?[\\/]web\.yaml'?/, "/web.yaml");
+    const [finding] = await session.getDiagnostics("web.yaml");
+    const line = finding && (await findApplyLine(session, "web.yaml", finding));
+    return line?.startsWith("kubectl ") ? line.replace(root, "").replace(/'?[\\/]web\.yaml'?/, "/web.yaml") : undefined;
   } finally {
     session.dispose();
   }
@@ -32,8 +32,7 @@ async function commandFor(saved: Readonly<Record<string, string>>, opened = text
 
 test.each([
   ["saved", { "web.yaml": text }, "-f /web.yaml --context="],
-  ["typed, and not saved yet", { "web.yaml": text.replace("ours", "older") }, undefined],
-  ["not on disk", {}, undefined],
+  ["typed, which the review saves", { "web.yaml": text.replace("ours", "older") }, "-f /web.yaml --context="],
   ["input of a kustomization that only lists it", { "web.yaml": text, "kustomization.yaml": "resources: [web.yaml]\n" }, undefined],
   [
     "input of a kustomization that changes it",

@@ -4,6 +4,7 @@ import { parseJson } from "../../../../shared/fieldpath/json.ts";
 import { stringAt } from "../../../../shared/fieldpath/value.ts";
 import { createFakeCluster } from "../../../support/cluster.ts";
 import { eventually, runAndFlushTimers } from "../../../support/eventually.ts";
+import { listMenu } from "../../../support/menu.ts";
 import { listObjectReports } from "../../../support/objectReports.ts";
 import { listSkipped, listSnapshots } from "../../../support/plans.ts";
 import { startSession } from "../../../support/session.ts";
@@ -81,9 +82,8 @@ test("finding and fix offsets account for preceding documents", async () => {
   session.change("web.yaml", above + manifest, 2);
   const start = above.length + replicasAt;
   expect(await session.getDiagnostics("web.yaml")).toMatchObject([{ document: 1, range: { start, end: start + 8 } }]);
-  const [fix] = await session.fixesAt("web.yaml", { start, end: start });
+  const [fix] = await listMenu(session, "web.yaml", { start, end: start });
   expect(fix).toMatchObject({
-    version: 2,
     preferred: true,
     edits: [{ range: { start: above.length + manifest.indexOf("  replicas") }, newText: "" }],
   });

@@ -19,9 +19,6 @@ async function listFixes(applicationText: string) {
   await session.waitForLiveReads("app/all.yaml");
   const finding = (await session.getDiagnostics("app/all.yaml")).find(({ code }) => code === "stays-out-of-sync") ?? expect.unreachable();
   const fixes = await session.fixesAt("app/all.yaml", finding.range);
-  const plans = await session.getPlans("app/all.yaml", { fixes: true });
-  const previewFixes = plans.flatMap(({ objects }) => objects.flatMap(({ findings }) => findings.flatMap(({ fixes }) => fixes ?? [])));
-  expect(previewFixes.map(({ title }) => title)).toEqual(fixes.map(({ title }) => title));
   return fixes.map(({ title, otherFile, edits }) => ({ title, application: otherFile && parse(applyEdits(otherFile.text, edits)) }));
 }
 

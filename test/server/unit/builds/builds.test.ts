@@ -6,6 +6,7 @@ import { expect, test } from "vitest";
 import { applied } from "../../../support/check.ts";
 import { createFakeCluster } from "../../../support/cluster.ts";
 import { eventually } from "../../../support/eventually.ts";
+import { listMenu } from "../../../support/menu.ts";
 import { listObjectReports } from "../../../support/objectReports.ts";
 import { listSkipped } from "../../../support/plans.ts";
 import { type SessionFixture, startSession } from "../../../support/session.ts";
@@ -137,7 +138,7 @@ test("hovers describe the rendered object, and fixes edit its sources", async ()
   expect(await saidOf(base, deployment, "Deployment")).toMatch(/^Apply will fail.* · in overlays\/prod$/s);
   const fixed = async (name: string, text: string, word: string): Promise<readonly string[]> => {
     const start = text.indexOf(word);
-    const fixes = await it.session.fixesAt(name, { start, end: start });
+    const fixes = await listMenu(it.session, name, { start, end: start });
     return fixes
       .filter(({ edits }) => edits.length > 0)
       .map(({ edits }) =>
@@ -176,7 +177,8 @@ test("a source shared by several objects gets a fix only if it suits all of them
     it.open(prod, text);
     await it.session.waitForLiveReads(prod);
     const start = text.indexOf("newTag");
-    return [...new Set((await it.session.fixesAt(prod, { start, end: start })).map(({ edits }) => applied(text, edits)))];
+    const fixes = (await listMenu(it.session, prod, { start, end: start })).filter(({ id }) => id === "take-theirs");
+    return [...new Set(fixes.map(({ edits }) => applied(text, edits)))];
   };
   expect(await fixed("1.4.1")).toEqual([overlay("1.4.1", "shop")]);
   expect(await fixed("1.3.0")).toEqual([]);
@@ -326,8 +328,8 @@ spec:
   ]);
   const start = ks.indexOf("newTag");
   expect((await it.session.hoverAt("ks.yaml", start))?.markdown).toMatch(/kubectl/);
-  const edits = (await it.session.fixesAt("ks.yaml", { start, end: start })).flatMap((fix) => fix.edits.map(({ newText }) => newText));
-  expect(edits).toEqual(['"1.4.1"']);
+  const edits = (await listMenu(it.session, "ks.yaml", { start, end: start })).flatMap((fix) => fix.edits);
+  expect(applied(ks, edits)).toBe(ks.replace("1.5.0", "1.4.1"));
   it.session.dispose();
 });
 
@@ -382,7 +384,7 @@ test.each([
   const before = await told(it, base, deployment);
   it.session.change(name, text, 2);
   expect(await told(it, base, deployment)).toEqual(before);
-  expect(await it.session.fixesAt(base, { start: 0, end: deployment.length })).toEqual([]);
+  expect(await listMenu(it.session, base, { start: 0, end: deployment.length })).toEqual([]);
   expect(await it.session.getFixAll(base, true)).toBeUndefined();
   it.session.save(name);
   const failure = "Apply of overlays/prod will fail: invalid YAML: a key needs a colon behind it";
@@ -447,7 +449,7 @@ test("the fix restores a removed field in the base", async () => {
   const it = startSession(lacking("kubectl", "data"));
   it.open("base/one.yaml", settingsMap);
   await it.session.waitForLiveReads("base/one.yaml");
-  const fixes = await it.session.fixesAt("base/one.yaml", { start: 0, end: settingsMap.length });
+  const fixes = await listMenu(it.session, "base/one.yaml", { start: 0, end: settingsMap.length });
   expect(fixes.map(({ edits }) => applied(settingsMap, edits))).toEqual([`${settingsMap}  d: x\n`]);
   it.session.dispose();
 });

@@ -1,8 +1,10 @@
 /** During typing, the rest of the document keeps its results, and the unfinished part gets no findings. */
+
 import { afterEach, expect, test, vi } from "vitest";
 import type { Cluster } from "../../../../server/io/cluster/ports.ts";
 import { parseJson } from "../../../../shared/fieldpath/json.ts";
 import { createFakeCluster } from "../../../support/cluster.ts";
+import { listMenu } from "../../../support/menu.ts";
 import { startSession } from "../../../support/session.ts";
 import { liveObject, manifest } from "../../../support/shop.ts";
 
@@ -33,7 +35,7 @@ async function start(text = manifest) {
     },
     messages: async () => (await session.getDiagnostics("web.yaml")).map(({ message }) => message),
     hoverAt: async (word: string) => (await session.hoverAt("web.yaml", at(word)))?.markdown,
-    fixes: () => session.fixesAt("web.yaml", { start: 0, end: current.length }),
+    fixes: () => listMenu(session, "web.yaml", { start: 0, end: current.length }),
     status: async () => (await session.getStatus("web.yaml"))?.tooltip,
   };
 }

@@ -1,8 +1,3 @@
-/**
- * Guesses the chart values that could take a field which no value is traced to: `extraEnv` for an env item, `podAnnotations` for an
- * annotation. The caller confirms a guess by rendering.
- */
-import path from "node:path";
 import { equalValues } from "../../../../../shared/fieldpath/compare.ts";
 import { toJsonPointer } from "../../../../../shared/fieldpath/jsonPointer.ts";
 import type { FieldPath } from "../../../../../shared/fieldpath/pathElement.ts";
@@ -25,7 +20,7 @@ import { findExistingPathPrefix, valueAtPath } from "../../../../../shared/typed
 import type { FieldChange } from "../../../../checks/fixes/public.ts";
 import type { RenderedUnit } from "../../../../repository/catalog/public.ts";
 import type { FieldSource, RenderedObject, ValuesProbe } from "../../../../repository/render/public.ts";
-import { type OverlayOrValuesEdit, stripPrefixAndSuffix } from "../renderedFix.ts";
+import { type EditedText, stripPrefixAndSuffix } from "../renderedFix.ts";
 import { locateReleaseValues } from "../valuesLocation.ts";
 
 interface ValueWrite {
@@ -55,7 +50,7 @@ interface ProbedField extends ChartField {
 /** Each guess costs one run of Helm. */
 const maxGuesses = 12;
 
-export function guessChartValueEdits(chartField: ChartField): readonly OverlayOrValuesEdit[] {
+export function guessChartValueEdits(chartField: ChartField): readonly EditedText[] {
   const { unit } = chartField;
   const location = unit.release && locateReleaseValues(unit, unit.release);
   const probe = unit.rendering.probeValues?.();
@@ -67,7 +62,7 @@ export function guessChartValueEdits(chartField: ChartField): readonly OverlayOr
   const guesses = [...listTracedWrites(field), ...listWritesIntoLists(field), ...listWritesByName(field)].filter(
     (writes) => writes.length > 0 && !(losesNull && writes.some(({ value }) => value === null)),
   );
-  const editsByText = new Map<string, OverlayOrValuesEdit>();
+  const editsByText = new Map<string, EditedText>();
   for (const writes of guesses) {
     if (editsByText.size === maxGuesses) break;
     let text = unit.rendering.files.get(location.file);
@@ -80,9 +75,7 @@ export function guessChartValueEdits(chartField: ChartField): readonly OverlayOr
           ? removeValueFromYamlText(text, location.offset, keysInFile)
           : setValueInYamlText(text, location.offset, keysInFile, orderKeysLike(value, [valuesByKey.get(keys.join("\n")) ?? null]));
     }
-    const name = writes[0]?.keys.join(".");
-    const title = `${writes[0]?.value === undefined ? `Remove ${name} from` : `Set ${name} in`} ${path.basename(location.file)}`;
-    if (text !== undefined && !editsByText.has(text)) editsByText.set(text, { title, file: location.file, text });
+    if (text !== undefined && !editsByText.has(text)) editsByText.set(text, { file: location.file, text });
   }
   return [...editsByText.values()];
 }

@@ -1,9 +1,3 @@
-/**
- * Changes a field in the manifest or template that declares its object, also inside lists and block scalars. The caller confirms the edit
- * by rendering.
- * Invariants: no file of a fetched or packed chart is edited; no literal replaces a template action or a variable.
- */
-import path from "node:path";
 import { equalValues } from "../../../../../shared/fieldpath/compare.ts";
 import { isList, isMap, stringAt, type Value, type ValueList } from "../../../../../shared/fieldpath/value.ts";
 import { splitDocuments } from "../../../../../shared/manifest/documents.ts";
@@ -15,7 +9,7 @@ import { type FieldChange, withLiveValue } from "../../../../checks/fixes/public
 import { isWithin } from "../../../../io/files/public.ts";
 import type { RenderedUnit } from "../../../../repository/catalog/public.ts";
 import type { RenderedObject } from "../../../../repository/render/public.ts";
-import type { OverlayOrValuesEdit } from "../renderedFix.ts";
+import type { EditedText } from "../renderedFix.ts";
 
 /** Each document costs one rendering. */
 const maxDocuments = 4;
@@ -25,7 +19,7 @@ export function listDeclaringFileEdits(
   object: RenderedObject,
   snapshot: Snapshot,
   change: FieldChange,
-): readonly OverlayOrValuesEdit[] {
+): readonly EditedText[] {
   const { type } = snapshot.kind;
   const origin = object.sources.get("");
   const fileText = origin && rendering.files.get(origin.file);
@@ -46,7 +40,7 @@ export function listDeclaringFileEdits(
     const editedDocument = withLiveValue(document, { path: change.path, live }, type, getUpToDateLiveObject(snapshot.live));
     const editedText = setValueInYamlText(text, start, [], editedDocument);
     const restoredText = editedText && restoreActions(editedText);
-    return restoredText ? [{ title: `Edit ${path.basename(origin.file)}`, file: origin.file, text: restoredText }] : [];
+    return restoredText ? [{ file: origin.file, text: restoredText }] : [];
   });
   return edits.slice(0, maxDocuments);
 }

@@ -10,7 +10,7 @@ import { applyEdits } from "../../../../../shared/manifest/applyEdits.ts";
 import { toKeyPath } from "../../../../../shared/manifest/keyPaths.ts";
 import { splitDifference } from "../../../../../shared/ownership/fields/valueDifferences.ts";
 import { getUpToDateLiveObject, type Snapshot } from "../../../../../shared/ownership/snapshot.ts";
-import { capitalize, formatList, formatShortFieldPath } from "../../../../../shared/ownership/words.ts";
+import { formatList, formatShortFieldPath } from "../../../../../shared/ownership/words.ts";
 import { deducedType } from "../../../../../shared/schema/deduced.ts";
 import { findExistingPathPrefix, valueAtPath } from "../../../../../shared/typed/atPath.ts";
 import {
@@ -31,7 +31,7 @@ import { computeSourceFileEdits } from "../inPlace.ts";
 import type { TextsByPath } from "../leave/candidate.ts";
 import { findSameObject, hasNewProblem, searchLeavingEdit } from "../leave/search.ts";
 import { writeOverlayJsonPatch, writeOverlayPatch } from "../overlayPatch.ts";
-import { listValueChanges, type OverlayOrValuesEdit, type RenderedObjectFix, type ValueChange } from "../renderedFix.ts";
+import { type EditedText, listValueChanges, type RenderedObjectFix, type ValueChange } from "../renderedFix.ts";
 import { buildOverlayOrValuesEdit } from "../sourceFixes.ts";
 import { guessChartValueEdits } from "./chartValues.ts";
 import { listDeclaringFileEdits } from "./declaringFile.ts";
@@ -48,9 +48,7 @@ export interface FieldToKeep extends FieldToChange {
 }
 
 /** `sideEffects` names the other fields that the edit changes, such as a checksum. `reason` is phrased to end a sentence. */
-export type KeepResult =
-  | { readonly title: string; readonly file: string; readonly sideEffects: readonly string[] }
-  | { readonly reason: string };
+export type KeepResult = { readonly file: string; readonly sideEffects: readonly string[] } | { readonly reason: string };
 
 export interface KeptValues {
   /** One result for each field, in their order. */
@@ -76,7 +74,6 @@ interface PendingChange extends FieldToChange {
 }
 
 interface Candidate {
-  readonly title: string;
   readonly texts: TextsByPath;
   /** Set if nothing traces the field to the edited place, so that the edit may change only checksums besides it. */
   readonly isGuess: boolean;
@@ -106,7 +103,7 @@ export async function keepLiveValues(scope: KeepScope, fields: readonly FieldToC
     let editedUnit = unit;
     let editedTexts = texts;
     // One value may set several fields, so an earlier edit may have made this change too.
-    let result: KeepResult = { title: "", file: [...texts.keys()].at(-1) ?? build.path, sideEffects: [] };
+    let result: KeepResult = { file: [...texts.keys()].at(-1) ?? build.path, sideEffects: [] };
     for (const field of listWrittenChanges(snapshot, target.field)) {
       const object = findCounterpart(build, objectIndex, editedUnit);
       if (object === undefined) return { reason: editedUnit.rendering.refusal?.message ?? "the object is no longer rendered" };
@@ -116,7 +113,7 @@ export async function keepLiveValues(scope: KeepScope, fields: readonly FieldToC
       if ("reason" in edit) return edit;
       editedUnit = edit.edited;
       editedTexts = new Map([...editedTexts, ...edit.texts]);
-      result = { title: edit.title, file: [...edit.texts.keys()][0] ?? build.path, sideEffects: edit.sideEffects };
+      result = { file: [...edit.texts.keys()][0] ?? build.path, sideEffects: edit.sideEffects };
     }
     unit = editedUnit;
     texts = editedTexts;
@@ -215,20 +212,20 @@ async function* listCandidates(scope: KeepScope, change: PendingChange, texts: T
       toCandidate(edit, true),
     );
   if (field.live === undefined) {
-    const request = { snapshot, path: field.path, ownerNames: "", reasonToKeep: undefined, samePaths: [], isOutdated: () => false };
+    const request = { snapshot, path: field.path, reasonToKeep: undefined, samePaths: [] };
     const removal = await searchLeavingEdit(scope.build, request, new Map([...scope.earlierTexts, ...texts]));
     if (!("reason" in removal) && !removal.keepsField && !removal.isKeptOnInstall && removal.texts.size > 0)
-      yield { title: capitalize(removal.instruction), texts: removal.texts, isGuess: true, neutralFile: removal.neutralFile };
+      yield { texts: removal.texts, isGuess: true, neutralFile: removal.neutralFile };
   }
   if (unit.release !== undefined) yield* listDeclaringFileEdits(unit, object, snapshot, field).map((edit) => toCandidate(edit, true));
 }
 
-function toCandidate({ title, file, text }: OverlayOrValuesEdit, isGuess: boolean): Candidate {
-  return { title, texts: new Map([[file, text]]), isGuess };
+function toCandidate({ file, text }: EditedText, isGuess: boolean): Candidate {
+  return { texts: new Map([[file, text]]), isGuess };
 }
 
-/** The edits that the quick fixes make, in their order: an override comes first unless the user's own, unshared file sets the field. */
-function listTracedEdits({ analysis, build, fileAt }: KeepScope, change: PendingChange): readonly OverlayOrValuesEdit[] {
+/** The edits of the places that set the field: an override comes first unless the user's own, unshared file sets the field. */
+function listTracedEdits({ analysis, build, fileAt }: KeepScope, change: PendingChange): readonly EditedText[] {
   const { unit, object, snapshot, field, fixedObject } = change;
   const { files } = unit.rendering;
   const isChart = build.release !== undefined;
@@ -240,9 +237,7 @@ function listTracedEdits({ analysis, build, fileAt }: KeepScope, change: Pending
     // A ConfigMap of variables may serve any unit in the cluster.
     const mayServeOthers = !isChart && unit.rendering.outside?.has(file) && file !== build.deployer?.file;
     const edits = hasFieldSetInFile(object, file) && !mayServeOthers ? computeSourceFileEdits(fix, fileAt(file, text)) : undefined;
-    return edits === undefined
-      ? []
-      : [{ title: field.live === undefined ? "Remove it" : "Use the live value", file, text: applyEdits(text, edits) }];
+    return edits === undefined ? [] : [{ file, text: applyEdits(text, edits) }];
   });
   const inPlaceEdits = [...sourceEdits, ...(isChart ? [] : listDeclaringFileEdits(unit, object, snapshot, field))];
   const overrideFix = { ...fix, changes: field.live === undefined ? listExactRemoval(change) : changes.flatMap(splitAddedMap) };
@@ -253,7 +248,7 @@ function listTracedEdits({ analysis, build, fileAt }: KeepScope, change: Pending
   const prefersOverride =
     changes.some(({ jsonPointer }) => object.sources.get(jsonPointer)?.chartValue?.isChartDefault) ||
     inPlaceEdits.some(({ file }) => build.isUsedByUndeployedOverlay(file));
-  const lastPatches = patches.flatMap((patch) => (patch === undefined ? [] : [{ title: "Add a patch", ...patch }]));
+  const lastPatches = patches.filter((patch) => patch !== undefined);
   return prefersOverride ? [...overrides, ...lastPatches, ...inPlaceEdits] : [...inPlaceEdits, ...overrides, ...lastPatches];
 }
 

@@ -16,14 +16,11 @@ export interface RenderedField {
   readonly path: FieldPath;
   readonly keys: KeyPath;
   readonly source: FieldSource | undefined;
-  /** The field's key, and the name of its owners, for titles. */
+  /** The field's key. */
   readonly name: string;
-  readonly ownerNames: string;
 }
 
 export interface CandidateEdit {
-  /** The titles of the fix, longest first. The first that fits is shown. */
-  readonly titles: readonly string[];
   /** The edit as an instruction: "set autoscaling.external: true in values.yaml". */
   readonly instruction: string;
   /** The whole new text of each edited file. */
@@ -40,11 +37,6 @@ export interface CandidateEdit {
   readonly chartValue?: string;
   /** Used instead of `texts` if the release has no values file to write to. */
   readonly helmFlag?: string;
-}
-
-/** Titles such as "Leave replicas to the autoscaler: edit the template". */
-export function listLeaveTitles({ name, ownerNames }: RenderedField, action: string): readonly string[] {
-  return [`Leave ${name} to ${ownerNames}: ${action}`, `Leave ${name} to its owner: ${action}`, `Leave ${name} out: ${action}`];
 }
 
 /** Adds the edit of one file to earlier edits; undefined if that edit cannot be made. */

@@ -8,13 +8,13 @@ import { detectNewline } from "../../../../../shared/manifest/writeValues.ts";
 import { isWithin } from "../../../../io/files/public.ts";
 import type { ChartSwitch, Release } from "../../../../repository/render/public.ts";
 import { locateReleaseValues, type YamlLocation } from "../valuesLocation.ts";
-import { type CandidateEdit, editFile, listLeaveTitles, type RenderedField, type TextsByPath } from "./candidate.ts";
+import { type CandidateEdit, editFile, type RenderedField, type TextsByPath } from "./candidate.ts";
 
 /** Each switch costs one run of Helm. */
 const maxSwitches = 8;
 
 export function listValueEdits(field: RenderedField, release: Release): readonly CandidateEdit[] {
-  const { unit, name } = field;
+  const { unit } = field;
   const location = locateReleaseValues(unit, release);
   return listSwitches(field)
     .slice(0, maxSwitches)
@@ -23,14 +23,12 @@ export function listValueEdits(field: RenderedField, release: Release): readonly
       const value = switchValue === null && unit.deployer !== undefined && (location?.keys.length ?? 0) > 0 ? "" : switchValue;
       const [key, valueText] = [keys.join("."), JSON.stringify(value)];
       const chartValue = `${key}: ${valueText}`;
-      const action = value === true ? `set ${key}` : `set ${chartValue}`;
-      const candidate = { titles: [...listLeaveTitles(field, action), `Remove ${name}: set a value`], chartValue };
       if (location === undefined) {
         const [instruction, helmFlag] = [`set ${chartValue} in your values`, `--set-json=${key}=${valueText}`];
-        return unit.deployer === undefined ? [{ ...candidate, instruction, texts: new Map(), helmFlag }] : [];
+        return unit.deployer === undefined ? [{ chartValue, instruction, texts: new Map(), helmFlag }] : [];
       }
       const texts = setChartValue(field, new Map(), location, keys, value);
-      return texts === undefined ? [] : [{ ...candidate, instruction: `set ${chartValue} in ${path.basename(location.file)}`, texts }];
+      return texts === undefined ? [] : [{ chartValue, instruction: `set ${chartValue} in ${path.basename(location.file)}`, texts }];
     });
 }
 
@@ -42,7 +40,7 @@ export function listValueRemovals(field: RenderedField, release: Release): reado
   const { file, offset } = location;
   const texts = editFile(unit, new Map(), file, (text) => removeValueFromYamlText(text, offset, [...location.keys, ...keys]));
   const instruction = `remove ${keys.join(".")} from ${path.basename(file)}`;
-  return texts === undefined ? [] : [{ titles: listLeaveTitles(field, "remove its value"), instruction, texts }];
+  return texts === undefined ? [] : [{ instruction, texts }];
 }
 
 /** Lists the chart's switches for the field, those next to the field's own value first: a chart may have many workloads. */
@@ -78,9 +76,8 @@ export function listTemplateEdits(field: RenderedField, release: Release): reado
   const entry = findTemplateEntry(field, release);
   if (entry === undefined) return [];
   const { file, text, lines } = entry;
-  const [titles, templateName] = [listLeaveTitles(field, "edit the template"), path.basename(file)];
+  const templateName = path.basename(file);
   const removal = {
-    titles,
     instruction: `remove it from ${templateName}`,
     texts: new Map([[file, removeLines(text, includeEmptiedParent(text, lines))]]),
   };
@@ -90,7 +87,7 @@ export function listTemplateEdits(field: RenderedField, release: Release): reado
   const key = `omit${name.charAt(0).toUpperCase()}${name.slice(1)}`;
   const texts = setChartValue(field, new Map([[file, addCondition(text, lines, `not $.Values.${key}`)]]), location, [key], true);
   const instruction = `print it in ${templateName} only without ${key}, and set that in ${path.basename(location.file)}`;
-  return [...(texts === undefined ? [] : [{ titles, instruction, texts, neutralFile: file }]), removal];
+  return [...(texts === undefined ? [] : [{ instruction, texts, neutralFile: file }]), removal];
 }
 
 /** Edits the template of a local chart so that upgrades leave the field out. */
@@ -100,7 +97,6 @@ export function listInstallOnlyEdits(field: RenderedField, release: Release): re
   const { file, text, lines } = entry;
   return [
     {
-      titles: [`Change the template: render ${field.name} on install only`, `Render ${field.name} on install only`],
       instruction: `put it inside {{- if .Release.IsInstall }} in ${path.basename(file)}`,
       texts: new Map([[file, addCondition(text, lines, "$.Release.IsInstall")]]),
       isKeptOnInstall: true,

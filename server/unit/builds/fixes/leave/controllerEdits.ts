@@ -7,7 +7,7 @@ import { type KeyPath, parseYamlDocumentAt, setValueInYamlText, valueAtKeyPath }
 import { hasPendingEdit } from "../../../../checks/rules/public.ts";
 import type { RenderedUnit } from "../../../../repository/catalog/public.ts";
 import { type FieldHandover, findDeployer, type ListAddition } from "../../../../repository/deployers/public.ts";
-import { type CandidateEdit, editFile, listLeaveTitles, type RenderedField, type TextsByPath } from "./candidate.ts";
+import { type CandidateEdit, editFile, type RenderedField, type TextsByPath } from "./candidate.ts";
 
 export function findFieldHandover({ unit: { deployer }, object, keys, snapshot, path: fieldPath }: RenderedField): FieldHandover {
   const { ignore, ...removals } =
@@ -17,7 +17,7 @@ export function findFieldHandover({ unit: { deployer }, object, keys, snapshot, 
 
 /** Lists the edits that make the additions, one for each file that declares or patches the deployer's object. */
 export function listControllerEdits(field: RenderedField, name: string, additions: readonly ListAddition[]): readonly CandidateEdit[] {
-  const candidate = { titles: listLeaveTitles(field, `add ${name}`), instruction: "", texts: new Map() };
+  const candidate = { instruction: "", texts: new Map() };
   return addToController(field.unit, candidate, name, additions);
 }
 

@@ -1,4 +1,4 @@
-/** "Leave it to its owner" for a field of a rendered unit. Quick fixes, the preview and the removal of unowned fields all use this. */
+/** "Leave it to its owner" for a field of a rendered unit. The resolutions and the removal of unowned fields both use this. */
 
 import { getOrCompute, memoize } from "../../../../../shared/fieldpath/collections.ts";
 import { printPath } from "../../../../../shared/fieldpath/printPath.ts";
@@ -7,19 +7,15 @@ import type { AdvisedCommand } from "../../../../../shared/ownership/finding.ts"
 import { findKnownManager } from "../../../../../shared/ownership/managers.ts";
 import { findContestedField } from "../../../../../shared/ownership/predict.ts";
 import type { Snapshot } from "../../../../../shared/ownership/snapshot.ts";
-import { formatCount, formatOwnerNames } from "../../../../../shared/ownership/words.ts";
+import { formatCount } from "../../../../../shared/ownership/words.ts";
 import { compareLiveValueWithDefault } from "../../../../../shared/ownership/writes/defaults.ts";
 import { isRequiredField } from "../../../../../shared/ownership/writes/withoutField.ts";
 import {
   breaksObjectCreation,
-  droppedEditRemark,
-  dropsLastingEdit,
   findResetPrevention,
-  fitTextIntoTitle,
   getInitialReplicas,
   keepsLiveValue,
   listSameFields,
-  maxTitleLength,
   needsIgnoreRule,
   type OwnedField,
   toWrittenPath,
@@ -32,13 +28,10 @@ import type { TextsByPath } from "./candidate.ts";
 import { type FoundEdit, type SearchResult, searchLeavingEdit } from "./search.ts";
 
 export interface FieldLeaving extends FoundEdit {
-  readonly title: string;
   /** The command to run before the next apply. */
   readonly command: AdvisedCommand | undefined;
   /** What the user must accept: another unit changes, or the value is reset once. */
   readonly drawback: string | undefined;
-  /** Whether a new cluster gets the same object, and nothing else is to be done or accepted. */
-  readonly isPreferred: boolean;
 }
 
 /** `reason` says why no file is changed, phrased to end a sentence. `instruction` is an edit that the user can make by hand. */
@@ -53,7 +46,6 @@ export async function leaveFieldToOwner(
   snapshot: Snapshot,
   field: OwnedField,
   earlierTexts: TextsByPath,
-  isOutdated: () => boolean = () => false,
 ): Promise<LeavingResult> {
   const { path, managers } = field;
   const { command, resetValue, reasonToKeep } = predictRemoval(snapshot, field);
@@ -65,14 +57,11 @@ export async function leaveFieldToOwner(
     path: toWrittenPath(snapshot, path),
     samePaths,
     reasonToKeep,
-    isOutdated,
-    ownerNames: formatOwnerNames(snapshot, managers),
   };
   const { kind, namespace, name } = snapshot.object;
   const search = (): Promise<SearchResult> => searchLeavingEdit(unit, request, earlierTexts);
-  const key = JSON.stringify([kind, namespace, name, printPath(path), reasonToKeep, request.ownerNames]);
+  const key = JSON.stringify([kind, namespace, name, printPath(path), reasonToKeep]);
   const edit = await (earlierTexts.size === 0 ? getOrCompute(getSearchCache(unit.rendering), key, search) : search());
-  if (isOutdated()) getSearchCache(unit.rendering).delete(key);
   if ("reason" in edit) return edit;
   if (edit.helmFlag !== undefined) return { reason: `the release has no values file: ${edit.instruction}`, instruction: edit.instruction };
 
@@ -81,32 +70,12 @@ export async function leaveFieldToOwner(
   const resetsOnce = resetValue !== undefined && !keepsField;
   const conflict = findContestedField(snapshot, path)?.conflict;
   const installsStrictly = conflict !== undefined && isTightenedAfterInstall(snapshot, conflict) && !edit.isKeptOnInstall && !keepsField;
-  const dropsEdit = conflict !== undefined && dropsLastingEdit(snapshot, conflict);
-  const remarks = [
-    otherUnits && `, also for ${otherUnits}`,
-    resetsOnce && ` (${resetValue} at first)`,
-    installsStrictly && " (Fail on install)",
-    dropsEdit && droppedEditRemark,
-  ]
-    .filter(Boolean)
-    .join("");
-  const suffixes = command ? [" and copy the command to run first", " and copy a command"].map((text) => text + remarks) : [remarks];
   const drawback = [
     resetsOnce && `Helm 3 resets it to ${resetValue} once`,
     installsStrictly && "a new install starts with Fail, before the webhook's server runs",
     otherUnits && `the edit also changes ${otherUnits}`,
   ].find((text) => typeof text === "string");
-  const isRestoredOnNewCluster =
-    edit.isKeptOnInstall === true ||
-    isFilledByClusterIfOmitted(snapshot, path, managers) ||
-    getInitialReplicas(snapshot, field) !== undefined;
-  return {
-    ...edit,
-    title: chooseTitle(edit.titles, suffixes),
-    command,
-    drawback,
-    isPreferred: isRestoredOnNewCluster && command === undefined && drawback === undefined && !dropsEdit,
-  };
+  return { ...edit, command, drawback };
 }
 
 interface RemovalPrediction {
@@ -134,9 +103,4 @@ function predictRemoval(snapshot: Snapshot, field: OwnedField): RemovalPredictio
   if (keepsLiveValue(withoutField, field.path)) return {};
   const command = findResetPrevention(snapshot, field.path)?.command;
   return command === undefined ? { reasonToKeep: "without it the next apply deletes it from the cluster" } : { command };
-}
-
-function chooseTitle(titles: readonly string[], suffixes: readonly string[]): string {
-  const fittingTitle = titles.flatMap((title) => suffixes.map((suffix) => title + suffix)).find(({ length }) => length <= maxTitleLength);
-  return fittingTitle ?? fitTextIntoTitle(titles.at(-1) ?? "", (title) => title + (suffixes.at(-1) ?? "").slice(0, 40));
 }

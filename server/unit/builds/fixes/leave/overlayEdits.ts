@@ -6,20 +6,18 @@ import { findKeyPathAtOffset, removeValueFromYamlText, toKeyPath } from "../../.
 import { parseYamlDocumentAt, setValueInYamlText } from "../../../../../shared/manifest/setValue.ts";
 import { withoutFields } from "../../../../../shared/ownership/predict.ts";
 import { createRemovalPatch } from "../../../../repository/deployers/public.ts";
-import { findOverlayDocument, formatShortOverlayName, toOverlayPatchTarget, writeOverlayPatch } from "../overlayPatch.ts";
+import { findOverlayDocument, toOverlayPatchTarget, writeOverlayPatch } from "../overlayPatch.ts";
 import { type CandidateEdit, editFile, type RenderedField, type TextsByPath } from "./candidate.ts";
 
 export function listOverlayEdits(field: RenderedField): readonly CandidateEdit[] {
-  const { unit, name } = field;
   const toCandidates = (texts: TextsByPath | undefined, isPatch: boolean): readonly CandidateEdit[] => {
     if (texts === undefined) return [];
     const fileNames = [...texts.keys()]
       .map((file) => path.basename(file))
       .sort()
       .join(" and ");
-    const titles = isPatch ? [`Remove ${name} in ${formatShortOverlayName(unit)} only`] : [`Remove ${name} from ${fileNames}`];
     const instruction = isPatch ? `remove it with a patch in ${fileNames}` : `remove it from ${fileNames}`;
-    return [{ titles: [...titles, `Remove ${name}`], instruction, texts }];
+    return [{ instruction, texts }];
   };
   const edits = [
     { texts: removeFromManifest(field), isPatch: false },

@@ -22,13 +22,11 @@ import { addToController, findFieldHandover, hasAdditions, listControllerEdits }
 import { removeDeadValues } from "./deadValues.ts";
 import { listOverlayEdits } from "./overlayEdits.ts";
 
-export interface SearchRequest extends Pick<RenderedField, "snapshot" | "path" | "ownerNames"> {
+export interface SearchRequest extends Pick<RenderedField, "snapshot" | "path"> {
   /** Why the field must stay in the rendering, if it must. Only an ignore rule can then leave it. */
   readonly reasonToKeep: string | undefined;
   /** The field and its namesakes that may go with it, because one line in a loop prints them all. */
   readonly samePaths: readonly FieldPath[];
-  /** Stops the search once the user has typed on. */
-  readonly isOutdated: () => boolean;
 }
 
 export interface FoundEdit extends CandidateEdit {
@@ -64,7 +62,6 @@ export async function searchLeavingEdit(knownUnit: RenderedUnit, request: Search
     .sort((a, b) => rankByReach(a) - rankByReach(b));
   let sideEffectReason: string | undefined;
   for (const candidate of candidates.slice(0, maxTrials)) {
-    if (request.isOutdated()) return { reason: textChangedReason };
     const { texts, helmFlag, chartValue, keepsField, additions = [] } = candidate;
     const edited = await knownUnit.renderEdited({ texts: new Map([...earlierTexts, ...texts]), trace: "objects", helmFlag });
     if (hasNewProblem(unit, edited) || !hasAdditions(unit, edited, additions)) continue;
@@ -96,12 +93,12 @@ async function withoutDeadValues(
   return { ...edit, texts };
 }
 
-function findRenderedField(unit: RenderedUnit, { snapshot, path, ownerNames }: SearchRequest): RenderedField | undefined {
+function findRenderedField(unit: RenderedUnit, { snapshot, path }: SearchRequest): RenderedField | undefined {
   const object = findSameObject(unit, snapshot.object.value);
   const keys = toKeyPath(object?.value, path, snapshot.kind.type);
   if (object === undefined || keys === undefined) return undefined;
   const source = findFieldSource(object, path, snapshot.kind.type);
-  return { unit, object, snapshot, path, keys, source, ownerNames, name: formatShortFieldPath(path.slice(-1)) };
+  return { unit, object, snapshot, path, keys, source, name: formatShortFieldPath(path.slice(-1)) };
 }
 
 /** Lists the edits in order of preference. */

@@ -1,0 +1,22 @@
+import { getForceConflictsOption, getManagerTool } from "../../../shared/ownership/managers.ts";
+import { findConflict } from "../../../shared/ownership/predict.ts";
+import type { Applier } from "../../../shared/ownership/snapshot.ts";
+import type { FixProvider } from "./fix.ts";
+
+/** Offers `--skip-crds`, for a chart whose CRDs were installed with kubectl. The object is then not applied, which no resolution describes. */
+export const skipChartCrds: FixProvider = {
+  id: "skip-crds",
+  findingCodes: ["apply-conflict"],
+  propose({ snapshot, path }) {
+    const { applier, object } = snapshot;
+    if (object.kind !== "CustomResourceDefinition") return [];
+    if (!applier.decided || getForceConflictsOption(applier.manager)?.tool !== "helm") return [];
+    if (!findConflict(snapshot, path)?.managers.every(({ manager }) => getManagerTool(manager) === "kubectl")) return [];
+    const nobody: Applier = { decided: false, ask: false, candidates: [], isExempt: true, evidence: "--skip-crds" };
+    return {
+      title: "Copy Helm's flag to skip the chart's crds folder",
+      copies: "--skip-crds",
+      afterCommand: () => ({ ...snapshot, applier: nobody }),
+    };
+  },
+};

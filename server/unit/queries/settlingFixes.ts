@@ -1,0 +1,75 @@
+/**
+ * The quick fixes that edit a deployer's own object so that it settles. They are tried by rendering the unit, which happens only for the
+ * findings that fixes are asked for, and never for a hover or a diagnostic.
+ */
+
+import { getOrCompute, memoize } from "../../../shared/fieldpath/collections.ts";
+import { printPath } from "../../../shared/fieldpath/printPath.ts";
+import { type Range, rangesTouch } from "../../../shared/manifest/model.ts";
+import { findUnsettledField, type UnsettledField } from "../../../shared/ownership/comparison/settling.ts";
+import type { Snapshot } from "../../../shared/ownership/snapshot.ts";
+import { findDispute, listProposals } from "../../checks/resolutions/public.ts";
+import type { Rendering } from "../../repository/render/public.ts";
+import { listObjectFindings } from "../analysis/fileObjects.ts";
+import { type ControllerFix, listControllerFixes } from "../builds/fixes/settle.ts";
+import { listFindingsFromFile } from "../builds/sourceLocations.ts";
+import type { FileFinding, FileFix, ObjectFinding } from "../types/findings.ts";
+import { collectUnrenderedTexts, type FixScope, findUnitToEdit, maxFieldSearches, toFileEdits } from "./leaveFields.ts";
+
+interface UnsettledFinding {
+  readonly finding: ObjectFinding<FileFinding>;
+  readonly snapshot: Snapshot;
+  readonly field: UnsettledField;
+}
+
+/** Stops early if the file changes meanwhile. */
+export async function listSettlingFixes(scope: FixScope, range: Range): Promise<readonly FileFix[]> {
+  const { context, file } = scope;
+  const { version } = file;
+  const fixes: FileFix[] = [];
+  for (const unsettled of listUnsettledFindings(scope, range).slice(0, maxFieldSearches)) {
+    if (file.version !== version) break;
+    for (const { id, title, texts, textsBefore } of await searchFixes(scope, unsettled)) {
+      const files = [...texts].map(([path, text]) => toFileEdits(context, path, textsBefore.get(path) ?? "", text));
+      const [firstFile, ...furtherFiles] = files.toSorted((a, b) => Number(b.path === file.path) - Number(a.path === file.path));
+      const otherFile = firstFile?.path === file.path ? undefined : firstFile;
+      const edit = { ...(otherFile && { otherFile }), edits: firstFile?.edits ?? [], furtherFiles };
+      fixes.push({ id, title, preferred: false, ...edit, findings: [unsettled.finding], version });
+    }
+  }
+  return fixes;
+}
+
+/** Only a file that is rendered, or that a deployer applies, has such findings. */
+function listUnsettledFindings({ context: { analysis, builds }, file, build }: FixScope, range: Range): readonly UnsettledFinding[] {
+  if (build === undefined ? file.deployers.length === 0 : builds.isStaleBuildKeptWhileTyping(build.file)) return [];
+  const appliedFile = build?.file ?? file;
+  const findings = build === undefined ? listObjectFindings(analysis, file) : listFindingsFromFile(analysis, build, file);
+  return findings.flatMap((finding) => {
+    const document = appliedFile.parts[finding.document];
+    if (document === undefined || document.lastValidParse != null || !rangesTouch(finding.range, range)) return [];
+    const snapshot = analysis.getSnapshots(appliedFile, document)[finding.item];
+    if (snapshot === undefined || canLeaveToOwner(snapshot, finding)) return [];
+    const field = findUnsettledField(snapshot, finding.path);
+    return field === undefined ? [] : [{ finding, snapshot, field }];
+  });
+}
+
+/** That resolution adds an ignore rule itself, where the field needs one. */
+function canLeaveToOwner(snapshot: Snapshot, finding: FileFinding): boolean {
+  const dispute = findDispute(snapshot, finding);
+  return dispute !== undefined && listProposals(dispute, "leave").length > 0;
+}
+
+/** Editors ask for quick fixes whenever the cursor moves. */
+const getSearchCache = memoize((_rendering: Rendering) => new Map<string, Promise<readonly ControllerFix[]>>());
+
+async function searchFixes(scope: FixScope, { snapshot, field }: UnsettledFinding): Promise<readonly ControllerFix[]> {
+  const unit = scope.build?.rendering.hasPendingEdits ? undefined : await findUnitToEdit(scope, snapshot);
+  if (unit === undefined) return [];
+  const texts = collectUnrenderedTexts(scope.context, unit);
+  const { kind, namespace, name } = snapshot.object;
+  const key = JSON.stringify([kind, namespace, name, field.cause, field.differences.map((difference) => printPath(difference.path))]);
+  const search = (): Promise<readonly ControllerFix[]> => listControllerFixes(unit, snapshot, field, texts);
+  return texts.size === 0 ? getOrCompute(getSearchCache(unit.rendering), key, search) : search();
+}
