@@ -3,6 +3,7 @@
 import { printPath } from "../../../shared/fieldpath/printPath.ts";
 import { isCollection, stringAt } from "../../../shared/fieldpath/value.ts";
 import { type ContestedField, type Intent, labelIntent, type Offer } from "../../../shared/intents.ts";
+import { hasOwnChange } from "../../../shared/ownership/mergeBase.ts";
 import { getManagerRole } from "../../../shared/ownership/roles.ts";
 import { getUpToDateLiveObject, isSimulated } from "../../../shared/ownership/snapshot.ts";
 import { shortenDifferingValues } from "../../../shared/ownership/text/differingText.ts";
@@ -61,11 +62,16 @@ function describeStep(dispute: Dispute, proposal: Proposal, name: string, isReco
   if (intent === "keep-mine") return describeKeepingMine(dispute, proposal, name);
   if (intent === "merge") return `keep both changes to ${name}`;
   if (kind === "extra") return intent === "leave" ? `keep ${name} out of the file` : `add ${name} to the file`;
-  if (authorship.hasOwnEdit && !isRecommended) return `drop your edit of ${name}`;
+  if (!isRecommended && (authorship.hasOwnEdit || hasChangedItems(dispute))) return `drop your edit of ${name}`;
   if (leaving === "ignore-rule") return `ignore ${name}`;
   if (leaving === "removal") return snapshot.rendered === undefined ? `remove ${name} from the file` : `stop setting ${name}`;
   const values = formatValues(dispute);
   return values === undefined ? `copy the live ${name}` : `set ${name} to ${values.live}${describeDuration(dispute)}`;
+}
+
+/** The title of a list or map shows no values, so it also warns of an edit that is committed already. */
+function hasChangedItems({ snapshot, field }: Dispute): boolean {
+  return isCollection(field.sent) && hasOwnChange(snapshot, field);
 }
 
 function describeKeepingMine(dispute: Dispute, { options = [] }: Proposal, name: string): string {

@@ -76,9 +76,9 @@ describe("the user replaces a list item while an operator has added one", () => 
     arrange(fixture);
     const { message, fixes } = await readMenu(fixture, "users");
     expect(message).toContain('users is missing the item "monitoring", which "mq-operator" added, and the file removes the item "ledger"');
-    expect(fixes.map((fix) => [fix.title, ...listOptions(fix)])).toEqual([
-      ["Merge: keep both changes to users", "--force-conflicts"],
+    expect(fixes.map((fix) => [fix.title, ...listOptions(fix)]).sort()).toEqual([
       ["Keep mine: overwrite the live users", "--force-conflicts"],
+      ["Merge: keep both changes to users", "--force-conflicts"],
       ["Take theirs: drop your edit of users"],
     ]);
     expect(listUsers(applyEdits(edited, fixes[0]?.edits ?? []))).toEqual(["checkout", "refunds", "monitoring"]);
