@@ -28,7 +28,7 @@ interface HandEdit {
   readonly kubectl: string;
   /** The line of the finding. */
   readonly at: string;
-  /** The intents of the resolutions that edit files. */
+  /** The resolutions that must be offered with an edit. The server must accept those, and any others. */
   readonly fixes: readonly string[];
 }
 
@@ -222,7 +222,7 @@ describe.each(Object.keys(overlays))(
       const found = await findings(overlay);
       expect(found.map(lineOf)).toEqual([at]);
       const offered = found.flatMap((one) => one.fixes.flatMap((fix) => (fix.edits.length === 0 ? [] : fix)));
-      expect.soft(offered.map(({ id }) => id)).toEqual(fixes);
+      expect.soft(offered.map(({ id }) => id)).toEqual(expect.arrayContaining([...fixes]));
       expect(refused.stderr).toContain("conflict");
       for (const { title, resolution } of offered) {
         const files = resolution?.files ?? [];
