@@ -16,7 +16,7 @@ export const toolBranchesByReason: Readonly<Record<string, readonly string[]>> =
     "server/checks/fixes/force.ts",
     "server/checks/rules/advice/tool.ts",
     "server/io/files/index/undeployedFiles.ts",
-    "server/unit/queries/leaveFields.ts",
+    "server/checks/fixes/skipCrds.ts",
   ],
   "A tool's error text is read or printed.": ["server/cli/textReport.ts"],
   "A program is run with its own arguments.": [
