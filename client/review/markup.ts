@@ -36,7 +36,10 @@ function renderVerdict({ review: { verdict }, phase, notice }: ReviewState): str
   if (phase === "checking" || phase === "writing") return toHeader("notChecked", "Checking the apply…");
   if (phase === "outdated") return toHeader("notChecked", escapeHtml(notice ?? ""));
   const remark = notice === undefined ? "" : `<p class="notice">${escapeHtml(notice)}</p>`;
-  return toHeader(verdict.outcome, `<span class="symbol">${symbolsByOutcome[verdict.outcome]}</span> ${escapeHtml(verdict.text)}${remark}`);
+  return toHeader(
+    verdict.outcome,
+    `<span class="symbol">${symbolsByOutcome[verdict.outcome]}</span> ${renderWithFlags(verdict.text)}${remark}`,
+  );
 }
 
 function renderRows(rows: readonly ReviewRow[]): string {
@@ -60,8 +63,8 @@ function renderRow(row: ReviewRow, name: string): string {
   const detail = row.detail === "" ? "" : `<p class="detail">${escapeHtml(row.detail)}</p>`;
   const remarks = row.remarks.length === 0 ? "" : `<p class="remark">${escapeHtml(row.remarks.join(". "))}</p>`;
   return `<section class="row${row.needsChoice ? " open" : ""}" aria-label="${escapeHtml(name)}">
-<h3>${escapeHtml(name)}${row.needsChoice ? ' <span class="badge">choose one</span>' : ""}</h3>${detail}
-<div class="choices">${choices}${compare}</div>${remarks}</section>`;
+<div class="name"><h3>${escapeHtml(name)}${row.needsChoice ? ' <span class="badge">choose one</span>' : ""}</h3>${compare}</div>${detail}
+<div class="choices">${choices}</div>${remarks}</section>`;
 }
 
 /** A second click takes a resolution back. */
@@ -72,10 +75,10 @@ function renderChoice(row: ReviewRow, { id, label, title, isRecommended }: Revie
   return renderButton("choice", `${id} ${row.id}`, action, text, `aria-pressed="${isChosen}" title="${escapeHtml(title)}"`);
 }
 
-function renderConsequences({ review: { consequences, verdict, rows } }: ReviewState): string {
+function renderConsequences({ review: { consequences, rows } }: ReviewState): string {
   const hasOpenChoice = rows.some(({ needsChoice }) => needsChoice);
   const heading = `<h2>What the apply changes${hasOpenChoice ? ", apart from the open choices" : ""}</h2>`;
-  if (consequences.length === 0) return verdict.outcome === "succeeds" ? `${heading}<p>No live value changes.</p>` : "";
+  if (consequences.length === 0) return "";
   const toList = (lines: readonly string[]): string => `<ul>${lines.map((line) => `<li>${escapeHtml(line)}</li>`).join("")}</ul>`;
   const rest = consequences.slice(maxShownConsequences);
   const folded = rest.length === 0 ? "" : renderFolded("consequences", `${rest.length} more`, toList(rest));
@@ -88,7 +91,7 @@ function renderRemainingSteps(steps: readonly ReviewStep[]): string {
     const { text, line } = step;
     if (line === undefined) return escapeHtml(text);
     const button = renderButton("link", `copy ${index}`, { kind: "copy", step: index }, copiedSteps.includes(step) ? "Copied" : "Copy");
-    return `${escapeHtml(text)} ${button}<pre>${escapeHtml(line)}</pre>`;
+    return `${escapeHtml(text)} ${button}<pre>${renderWithFlags(line)}</pre>`;
   };
   const items = steps.map((step, index) => (step.kind === "undo" ? "" : `<li>${renderStep(step, index)}</li>`));
   const undos = steps.map((step, index) => (step.kind === "undo" ? `<div>${renderStep(step, index)}</div>` : "")).join("");
@@ -107,8 +110,8 @@ function renderFooter(state: ReviewState): string {
   );
   if (phase !== "open") return `<footer>${button}</footer>`;
   const diffLink = review.files.length === 0 ? "" : renderButton("link", "diff", { kind: "diff" }, "Show the edits");
-  const steps = review.steps.map(({ text }) => text).join(". ");
-  const note = steps === "" ? "" : `<p class="remark">Then, in a terminal: ${escapeHtml(steps)}.</p>`;
+  const steps = [...new Set(review.steps.map(({ text }) => text))].join(". ");
+  const note = steps === "" ? "" : `<p class="remark">Then, in a terminal: ${renderWithFlags(steps)}.</p>`;
   return `<footer>${note}${button}${diffLink}</footer>`;
 }
 
@@ -120,6 +123,11 @@ function renderFolded(key: string, summary: string, html: string): string {
 function renderButton(style: string, key: string, action: ReviewAction, text: string, attributes = ""): string {
   const data = `data-key="${escapeHtml(key)}" data-action="${escapeHtml(JSON.stringify(action))}"`;
   return `<button class="${style}" ${data} ${attributes}>${escapeHtml(text)}</button>`;
+}
+
+/** A browser would break the line after the dashes of a flag. */
+function renderWithFlags(text: string): string {
+  return escapeHtml(text).replace(/--[a-z-]+/g, '<span class="flag">$&</span>');
 }
 
 function escapeHtml(text: string): string {

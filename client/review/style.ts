@@ -22,6 +22,8 @@ details { margin-top: 8px; }
 summary { cursor: pointer; }
 .row { margin: 6px 0; padding: 2px 0 2px 10px; border-left: 3px solid var(--vscode-panel-border); }
 .row.open { border-left-color: var(--vscode-editorError-foreground); }
+.name { display: flex; justify-content: space-between; align-items: baseline; }
+.flag, .badge, button.link { white-space: nowrap; }
 .badge { font: normal 0.9em var(--vscode-font-family); color: var(--vscode-editorError-foreground); }
 .remark { color: var(--vscode-descriptionForeground); }
 .choices { display: flex; flex-wrap: wrap; gap: 4px; align-items: center; margin: 4px 0 2px; }

@@ -70,3 +70,8 @@ test.each(["open", "done", "outdated"] as const)("text from files and clusters n
 test("a verdict that is being checked again is not shown", () => {
   expect(renderReview({ ...toState({}), phase: "checking" })).not.toContain("will succeed");
 });
+
+test("a flag stays on one line", () => {
+  const markup = renderReview(toState({ verdict: { outcome: "succeeds", text: "Apply with --force-conflicts" } }));
+  expect(markup).toContain('<span class="flag">--force-conflicts</span>');
+});

@@ -66,10 +66,23 @@ function withoutLongName(text: string, name: string): string {
 
 function listDisputeRemarks({ dispute, advice }: ReviewedDispute["finding"]): readonly string[] {
   const chosen = dispute.resolutions.find(({ intent }) => intent === dispute.chosen);
-  if (chosen !== undefined) return [...chosen.editTexts, ...describeCaveats(chosen)].map(capitalize);
+  if (chosen !== undefined) {
+    // Without its place, "remove replicas" reads like a change of the cluster.
+    const edits = chosen.editTexts.length === 0 ? [] : [`In your files: ${chosen.editTexts.join(", and ")}`];
+    // A take-over may need a step first, or else the former deployer later deletes the object.
+    const commandPreviews = chosen.commands.flatMap(({ preview = [] }) => preview);
+    return [...edits, ...commandPreviews, ...describeCaveats(chosen).map(capitalize)];
+  }
   const remarks = [...dispute.failures].map(([intent, reason]) => `"${labelIntent(intent)}" is not possible: ${reason}`);
-  const lead = dispute.resolutions.length === 0 ? advice : describeAuthor(dispute);
+  const lead = dispute.resolutions.length === 0 ? advice : describeKnownAuthor(dispute);
   return lead === undefined ? remarks : [lead, ...remarks];
+}
+
+/** The row names the other manager, which "not known" would seem to contradict. */
+function describeKnownAuthor(dispute: ReviewedDispute["finding"]["dispute"]): string | undefined {
+  const { evidence } = dispute;
+  const author = dispute.changedBy === "unknown" ? undefined : describeAuthor({ ...dispute, evidence: undefined });
+  return author === undefined || evidence === undefined ? author : `${author} (evidence: ${evidence})`;
 }
 
 function toRemovalRow({ id, name, object, reason, cause, state, isSafeToRemove }: LocatedUnownedField): ReviewRow {
@@ -98,8 +111,9 @@ function sanitizeRow(row: ReviewRow): ReviewRow {
   };
 }
 
-function listConsequences({ preview, fields, problems }: UnownedFieldRemoval): readonly string[] {
+function listConsequences({ preview, fields, problems, verdict }: UnownedFieldRemoval): readonly string[] {
   const lines = [...summarizeEffects(preview?.effects ?? [])];
+  if (lines.length === 0 && verdict?.outcome === "succeeds") lines.push("No live value changes");
   if (fields.some(({ state, lack }) => state === "ticked" && lack !== undefined)) lines.push(describeWhatNewClusterLacks(fields));
   return [...lines, ...problems.slice(0, 1)];
 }

@@ -5,7 +5,7 @@ import { findings, open, readFromDisk, replace, runInShell, settle, squiggles, s
 import { picture, shows, textsOf } from "./page.ts";
 import { clickLens, lens } from "./preview.ts";
 import { acceptReviewAndCopy, showsChosen, showsVerdict } from "./review.ts";
-import { eventually, type Tests } from "./suite.ts";
+import { eventually, sleep, type Tests } from "./suite.ts";
 
 const deployment = `apiVersion: apps/v1
 kind: Deployment
@@ -37,7 +37,10 @@ export const contestedFieldSteps: Tests = {
     const apply = "kubectl apply --server-side -f moved/web.yaml";
     await writeChart("former", { "templates/web.yaml": deployment });
     await writeFile("moved/web.yaml", deployment);
-    await runInShell(`helm3 install former former && ${apply}`);
+    await runInShell("helm3 install former former");
+    // managedFields count whole seconds, and only a later apply shows that Helm is the former deployer.
+    await sleep(1_000);
+    await runInShell(apply);
     await vscode.workspace.fs.delete(workspaceFile("former"), { recursive: true });
     const document = await open("moved/web.yaml");
     await replace(document, "web:1", "web:2");
@@ -54,7 +57,8 @@ export const contestedFieldSteps: Tests = {
     const command = await acceptReviewAndCopy("Copy the command");
     await picture("take-over-steps");
     await runInShell(command);
-    await shows(lens, "Apply would change 1 field");
+    // The image, and Helm's label and two annotations.
+    await shows(lens, "Apply would change 4 fields");
     assert.match(await runInShell(`${apply} -o 'jsonpath={.spec.template.spec.containers[0].image}'`), /web:2$/);
   },
 

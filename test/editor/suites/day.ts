@@ -57,6 +57,7 @@ interface Job {
 
 async function showsAllConflicts(): Promise<void> {
   await showsChosen("replicas", "Leave it to them");
+  await showsChosen("tolerations", "Take theirs");
   assert.equal((await listReviewedFields()).length, 3);
 }
 
@@ -78,7 +79,7 @@ async function hoverFixAndApply({ name, replicasAt: [file, text], fixedFrom, dep
     await showsAllConflicts();
   }
   await picture(`day-${name}-review`);
-  await chooseInReview("tolerations", "Take theirs");
+  await chooseInReview("cpu", "Leave it to them");
   await showsVerdict("will succeed");
   await clickReviewLink("Show the edits");
   await shows(".editor.modified .view-line", "spot");
@@ -231,7 +232,7 @@ export const run: () => Promise<void> = suite({
 
   "switching the context in a terminal replaces the verdict of a changed file": async () => {
     await replace(await open("app/values.yaml"), "level: info", "level: debug");
-    await showsStatus(/1 field would change · admin/);
+    await showsStatus(/1 field would change.* · admin/);
     await runInShell("kubectl config use-context reader");
     try {
       await showsStatus(/not connected/);
@@ -240,7 +241,7 @@ export const run: () => Promise<void> = suite({
     } finally {
       await runInShell("kubectl config use-context admin");
     }
-    await showsStatus(/1 field would change · admin/);
+    await showsStatus(/1 field would change.* · admin/);
   },
 
   "a plain file: from the hover to kubectl apply": () =>

@@ -41,7 +41,7 @@ export const run: () => Promise<void> = suite({
     const document = await open("flux/sessions.yaml");
     await eventually("the finding", () => assert.deepEqual(squiggles(document), ["8: 1.0.0"]));
     await shows(lens, "Upgrade of sessions");
-    await showsFinding(document, "1.0.0", "postRenderers");
+    await showsFinding(document, "1.0.0", "data.mode of ConfigMap sessions");
     await shows(".monaco-hover", "ConfigMap sessions: Apply would change");
     await picture("remote-release-version");
   },

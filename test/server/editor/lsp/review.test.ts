@@ -112,6 +112,7 @@ test("a take-over ends in a short command, whose patch and undo are written only
   const { editor, uri, request } = await openContested({ ...plainFiles, ...config, "live/web.json": printLive("Terraform") });
   const shown = await chooseInReview(editor, { uri }, { replicas: "take-over" });
   expect(shown.verdict).toEqual({ outcome: "succeeds", text: "After these steps, the apply will succeed" });
+  expect(shown.rows[0]?.remarks[0]).toContain('first make it let go without deleting the object: run "terraform state rm"');
   const patchFolder = path.join(path.dirname(fileURLToPath(uri)), "ownership-patches");
   const accept = async (fingerprint: string) =>
     (await request(acceptReviewRequest, { uri, choices: { [shown.rows[0]?.id ?? ""]: "take-over" }, fingerprint })) as Review;
@@ -129,6 +130,8 @@ test("an edit after the review was shown changes its fingerprint", async () => {
   const { editor, uri } = await openContested(plainFiles);
   const shown = await requestReview(editor, { uri });
   expect(listRows(shown)).toEqual(["replicas: [leave] take-theirs keep-mine"]);
+  expect(shown.rows[0]?.remarks).toEqual(["In your files: remove replicas"]);
+  expect(shown.consequences).toEqual(["No live value changes", "A new cluster would lack replicas (defaults to 1)"]);
   expect((await requestReview(editor, { uri })).fingerprint).toBe(shown.fingerprint);
   await editor.change(uri, manifest.replace("web:1", "web:2"));
   expect((await requestReview(editor, { uri })).fingerprint).not.toBe(shown.fingerprint);
