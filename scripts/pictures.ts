@@ -17,10 +17,13 @@ const steps = ["sample", "why", "preview", "owners"];
 /** What the README shows one after the other, and for how long. */
 const story = { sample: 2000, why: 4500, solve: 3000, preview: 4500, owners: 3500 };
 /** The left editor and what of a hover is wider, in a window of 1,280 by 800 at two pixels each. */
-const area: Area = { x: 0, y: 76, width: 1480, height: 1120 };
+const area: Area = { x: 16, y: 76, width: 1464, height: 1120 };
 
 /** The side bar and the editor beside it. */
 const changesArea: Area = { x: 0, y: 0, width: 1800, height: 790 };
+
+/** The right editor group. */
+const reviewArea: Area = { x: 1284, y: 76, width: 1266, height: 1400 };
 
 const shot = (name: string, part = area): Picture => crop(decodePng(readFileSync(path.join(root, `out/screenshots/${name}.png`))), part);
 const save = (name: string, frames: Parameters<typeof encodePng>[0]): void =>
@@ -31,6 +34,7 @@ save("icon", [drawIcon()]);
 execFileSync(process.execPath, [path.join(root, "test/editor/run.ts"), "pictures", "changes"], { stdio: "inherit" });
 for (const name of steps.flatMap((step) => [`${step}-light`, `${step}-dark`])) save(name, [shot(name)]);
 save("changes-light", [shot("changes-light", changesArea)]);
+save("review-light", [shot("review-light", reviewArea)]);
 save(
   "story",
   Object.entries(story).map(([name, milliseconds]) => ({ ...shot(`${name}-dark`), milliseconds })),

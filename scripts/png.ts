@@ -1,4 +1,4 @@
-/** Just enough of PNG for the pictures of this project: reads screenshots, writes small pictures of at most 256 colours, animated or not. */
+/** Just enough of PNG for the pictures of this project: reads screenshots, writes small pictures of few colours, animated or not. */
 import { crc32, deflateSync, inflateSync } from "node:zlib";
 
 export interface Picture {
@@ -14,6 +14,9 @@ export interface Area {
   readonly width: number;
   readonly height: number;
 }
+
+/** Enough for text on plain areas. Each further colour makes the .vsix larger. */
+const maxColors = 96;
 
 const signature = Buffer.from("\x89PNG\r\n\x1a\n", "latin1");
 
@@ -140,7 +143,7 @@ interface Palette {
   indexesOf(pixels: Uint8Array): Uint8Array;
 }
 
-/** The colours of the pictures, put into at most 256 groups of similar ones: the group that spans most is split until there are enough. */
+/** The colours of the pictures, put into groups of similar ones: the group that spans most is split until there are enough. */
 function paletteOf(frames: readonly Picture[]): Palette {
   const counts = new Map<number, number>();
   for (const { pixels } of frames) {
@@ -151,7 +154,7 @@ function paletteOf(frames: readonly Picture[]): Palette {
     }
   }
   const groups = [groupOf([...counts.keys()])];
-  while (groups.length < 256) {
+  while (groups.length < maxColors) {
     const widest = groups.reduce((a, b) => (b.span > a.span ? b : a));
     if (widest.span === 0) break;
     const middle = (widest.from + widest.to) / 2;
