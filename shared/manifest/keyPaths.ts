@@ -7,6 +7,7 @@ import { listValueChildren } from "../typed/atPath.ts";
 import type { YamlNode } from "../yaml/node.ts";
 import { applyEdits } from "./applyEdits.ts";
 import { computeRemovalEdits } from "./dropFields.ts";
+import { includeOwnComment } from "./ownComment.ts";
 import { type KeyPath, parseYamlDocumentAt, valueAtKeyPath } from "./setValue.ts";
 
 /** The key path of a field; undefined if the value lacks the field. */
@@ -31,7 +32,7 @@ export function findKeyPathAtOffset(node: YamlNode, offset: number): KeyPath {
   return entry === undefined ? [] : [node.kind === "map" ? (entry.name ?? "") : index, ...findKeyPathAtOffset(entry.value, offset)];
 }
 
-/** Returns the file's text without a value of the document at `offset`, and without the parents that this empties. */
+/** Returns the file's text without a value of the document at `offset`, its own comment, and the parents that this empties. */
 export function removeValueFromYamlText(fileText: string, offset: number, keys: KeyPath): string | undefined {
   const yamlDocument = parseYamlDocumentAt(fileText, offset);
   if (yamlDocument?.root?.kind !== "map") return undefined;
@@ -40,5 +41,7 @@ export function removeValueFromYamlText(fileText: string, offset: number, keys: 
     isList(valueAtKeyPath(value, keys.slice(0, depth))) ? { kind: "index", index: Number(key) } : field(String(key)),
   );
   const { edits, refused } = computeRemovalEdits({ source: { text, root } }, [{ path }], deducedType);
-  return refused.length > 0 ? undefined : fileText.slice(0, start) + applyEdits(text, edits) + fileText.slice(start + text.length);
+  if (refused.length > 0) return undefined;
+  const widenedEdits = edits.map((edit) => ({ ...edit, range: includeOwnComment(text, edit.range, String(keys.at(-1))) }));
+  return fileText.slice(0, start) + applyEdits(text, widenedEdits) + fileText.slice(start + text.length);
 }
