@@ -79,7 +79,9 @@ async function readRemotes(repositoryRoot: string, allowedRoots: readonly string
   const gitFolder = path.resolve(repositoryRoot, /^gitdir: (.*)/.exec(await readGitFile(repositoryRoot, ".git"))?.[1]?.trim() ?? ".git");
   const config = await readGitFile(path.resolve(gitFolder, (await readGitFile(gitFolder, "commondir")).trim()), "config");
   const sections = config.split(/^[ \t]*\[/m).filter((section) => !section.startsWith("submodule"));
-  return sections.flatMap((section) => [...section.matchAll(/^[ \t]*url[ \t]*=(.*)$/gm)].map(([, url = ""]) => url.trim()));
+  const urls = sections.flatMap((section) => [...section.matchAll(/^[ \t]*url[ \t]*=(.*)$/gm)].map(([, url = ""]) => url.trim()));
+  // A clone of a local folder may be of any repository. With that folder as its address, every deployer would seem to read another one.
+  return urls.filter((url) => !/^(?:[./\\~]|[A-Za-z]:[/\\])/.test(url));
 }
 
 /** Joins a relative path to a folder, such that `..` cannot escape the folder. */

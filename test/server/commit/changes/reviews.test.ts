@@ -367,3 +367,12 @@ test("a repository of another user gets Git's advice", async () => {
   const { code, stderr } = await open("phantom-diff").review("-o text", "HEAD", variables);
   expect([code, stderr]).toEqual([2, expect.stringContaining("run: git config --global --add safe.directory ")]);
 });
+
+test.each(["/srv/mirrors/deploy.git", "../deploy", "C:/mirrors/deploy"])("a clone of the folder %s keeps its Applications", async (url) => {
+  const { git, edit, review } = open("phantom-diff");
+  edit("apps/login.yaml", "name: login", "name: sign-in");
+  const { stdout } = await review();
+  expect(stdout).toContain("1 to delete");
+  git("remote", "set-url", "origin", url);
+  expect((await review()).stdout).toBe(stdout);
+});
