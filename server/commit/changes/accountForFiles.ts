@@ -41,7 +41,7 @@ interface FileWithText {
 }
 
 const maxFileBytes = 8 * 1024 * 1024;
-const unread: Verdict = { status: "unread", cause: "undeployed", reason: "no known unit reads it" };
+const unread: Verdict = { status: "unread", cause: "undeployed", reason: "nothing in this repository is known to deploy it" };
 /** If several units read a file, the first of these that one of them gives counts. Each unit's own gaps are in its plan. */
 const statusOrder: readonly ChangedFile["status"][] = ["shown", "notChecked", "outOfScope", "noEffect", "unread"];
 

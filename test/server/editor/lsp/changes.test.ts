@@ -154,7 +154,9 @@ describe("in a Flux repository", () => {
 test("an edited file that is not listed says so once", async () => {
   const { type, viewWith, getSquiggles } = await start({}, { ...applications, "wiki/extra.yaml": printObjects(configMap("extra")) });
   await type("wiki/extra.yaml", "info", "debug");
-  expect(await viewWith("1 not checked")).toContain("extra.yaml (changed; edits ConfigMap shop/extra · no known unit reads it)");
+  expect(await viewWith("1 not checked")).toContain(
+    "extra.yaml (changed; edits ConfigMap shop/extra · nothing in this repository is known to deploy it)",
+  );
   expect(await getSquiggles("wiki/extra.yaml")).toEqual([expect.stringContaining("Nothing deploys this file")]);
 });
 
