@@ -5,8 +5,9 @@ import { type ApplyFixParams, applyFixCommand, showStatusMenuCommand } from "../
 import { toSanitizedLine } from "../../../shared/ownership/words.ts";
 import { type PreviewTarget, previewApplyCommand } from "../../../shared/protocol/preview.ts";
 import { type ReviewScope, reviewCommand } from "../../../shared/protocol/review.ts";
+import { removeServerSetFields } from "../../checks/fixes/public.ts";
 import { getViewObjectId } from "../../unit/plan/public.ts";
-import type { LensStep, LocatedLens } from "../../unit/types/public.ts";
+import type { FileFinding, LensStep, LocatedLens } from "../../unit/types/public.ts";
 
 /** A lens is grey text, and the icon of the quick fixes marks the one to click. */
 const fixPrefix = "$(lightbulb) Fix: ";
@@ -39,6 +40,17 @@ export function toCodeLenses(document: TextDocument, lens: LocatedLens): CodeLen
 
   const verdict = { title: (isFailure ? failurePrefix : "") + escapeTitle(title), ...(opens === "preview" ? openPreview : openMenu) };
   return [verdict, ...steps.map(toStepCommand)].map((command) => ({ range: { start: position, end: position }, command }));
+}
+
+/** Points to the clean-up of a file that was exported from a cluster, at its first server-set field. */
+export function toExportLenses(document: TextDocument, findings: readonly FileFinding[]): CodeLens[] {
+  // A timestamp in a pod template comes from a generator, not from an export.
+  const finding = findings.find(({ code, path }) => removeServerSetFields.findingCodes.includes(code) && path.length === 2);
+  if (finding === undefined) return [];
+  const position = document.positionAt(finding.range.start);
+  const scope: ReviewScope = { uri: document.uri };
+  const command = { title: `${fixPrefix}Turn this export into a manifest…`, command: reviewCommand, arguments: [scope] };
+  return [{ range: { start: position, end: position }, command }];
 }
 
 /** VS Code renders `$(name)` in a title as an icon, so a hair space breaks the sequence. */

@@ -97,7 +97,7 @@ export function createContestedFields({ enqueue, getVersion, onChange }: Contest
   };
 }
 
-function isContested(finding: FileFinding): finding is ContestedFinding {
+export function isContested(finding: FileFinding): finding is ContestedFinding {
   return finding.contested !== undefined;
 }
 

@@ -19,8 +19,8 @@ import { describeUnexpectedError } from "../../repository/render/public.ts";
 import type { FileFinding } from "../../unit/types/public.ts";
 import type { Session } from "../session/model.ts";
 import type { ClientAbilities } from "./abilities.ts";
-import { toCodeLenses } from "./codeLenses.ts";
-import type { ContestedFields } from "./contestedFields.ts";
+import { toCodeLenses, toExportLenses } from "./codeLenses.ts";
+import { type ContestedFields, isContested } from "./contestedFields.ts";
 import { createConnectionLog } from "./log.ts";
 import { composeSquiggleMessage, toFieldLenses } from "./offers.ts";
 import { diagnosticSource, toDiagnostic, toRulesFileDiagnostic } from "./protocol.ts";
@@ -86,11 +86,16 @@ export function createEditorResultPublisher(
       .getLenses(uri)
       .catch((error: unknown) => [{ range: { start: 0, end: 0 }, title: reportCrash(error), opens: "menu" } as const]);
     // An exception is reported by the lens above and by the diagnostics.
-    const contested = client.isOwnExtension ? await contestedFields.list(session, uri).catch(() => []) : [];
+    const findings = client.isOwnExtension ? await session.getDiagnostics(uri).catch(() => []) : [];
+    const contested = findings.filter(isContested);
     const document = documents.get(uri);
     if (document === undefined) return [];
     contestedFields.tryLater(uri, contested);
-    return [...lenses.flatMap((lens) => toCodeLenses(document, lens)), ...toFieldLenses(document, contested, contestedFields)];
+    return [
+      ...lenses.flatMap((lens) => toCodeLenses(document, lens)),
+      ...toExportLenses(document, findings),
+      ...toFieldLenses(document, contested, contestedFields),
+    ];
   }
 
   async function pushDiagnostics(session: Session, uri: string): Promise<void> {

@@ -2,7 +2,13 @@
 import { readFileSync } from "node:fs";
 import path from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { ApplyWorkspaceEditRequest, type CodeAction, CodeActionRequest, CodeActionTriggerKind } from "vscode-languageserver";
+import {
+  ApplyWorkspaceEditRequest,
+  type CodeAction,
+  CodeActionRequest,
+  CodeActionTriggerKind,
+  CodeLensRequest,
+} from "vscode-languageserver";
 import { parse } from "yaml";
 import { applyFixRequest } from "../../../../shared/messages.ts";
 import { type Review, type ReviewScope, reviewCommand } from "../../../../shared/protocol/review.ts";
@@ -89,6 +95,15 @@ test("an export becomes a manifest, and keeps its comments and what the user add
   const shown = await chooseInReview(editor, { uri }, { replicas: "leave" });
   expect(shown.title).toBe("Turn into a manifest");
   await expect(textAfter(shown)).toMatchFileSnapshot(path.join(data, "fixes/editedArgs/fromExport.yaml"));
+});
+
+test("an export has a lens that opens its clean-up", async () => {
+  const editor = await open(exported, { connected: [] });
+  await preview(editor);
+  const lenses = (await editor.connection.sendRequest(CodeLensRequest.type, { textDocument: { uri } })) ?? [];
+  expect(lenses.filter(({ command }) => command?.title.includes("export")).map(({ command }) => command)).toEqual([
+    { title: "$(lightbulb) Fix: Turn this export into a manifest…", command: reviewCommand, arguments: [{ uri }] },
+  ]);
 });
 
 test("the first quick fix, the diff and the hover link of an export cover the whole file", async () => {
