@@ -15,7 +15,7 @@ export const sentences: readonly Sentence[] = [
   ["C01b", "no conflict; the hover says that ownership would be shared", "//- findings\nnone", "Also set by the autoscaler"],
   ["C01b", "the applier becomes a second owner", "5, owned by kube-controller-manager (Update, scale) and team-cd (Apply)"],
   ["C01c", "no findings; the live value stays", "//- findings\nnone", "5, owned by kube-controller-manager (Update, scale)"],
-  ["C01d", "an HTTP library is no controller: raw name, operation and subresource", "`node-fetch` (by scaling", "!ontroller", "!utoscaler"],
+  ["C01d", "an HTTP library is no controller: raw name, operation and subresource", "`node-fetch` · scaled it", "!ontroller", "!utoscaler"],
   ["C03a", "an empty list claims an atomic list: a conflict on rules", "8 [rules]: []", "error apply-conflict: … rules"],
   ["C03a", "removing rules gives the manifest of C03b, and keeps nearby comments", "★ leave: ", "the manifest of C03b"],
   ["C03b", "succeeds, the rules stay", "//- findings\nnone", 'verbs: ["get"]}], owned by clusterrole-aggregation-controller (Apply)'],
@@ -80,7 +80,7 @@ export const sentences: readonly Sentence[] = [
     "left over from kubectl apply",
     '"unused", owned by kubectl-client-side-apply (Update)',
   ],
-  ["C13a", "the hover names two owners", "Also set by kubectl apply", "`kubectl-client-side-apply` (Update)"],
+  ["C13a", "the hover names two owners", "Also set by kubectl apply", "`kubectl-client-side-apply` · another deployer"],
   ["C13b", "the key is deleted only if kubectl applies, since it takes the fields over", "Apply will delete … if kubectl applies it"],
   [
     "C15",
@@ -89,7 +89,7 @@ export const sentences: readonly Sentence[] = [
     "an older managedFields entry of Helm still owns",
     "Merge the old entry",
   ],
-  ["C15", "the hover has the operation beside the name", "`helm` (Update)"],
+  ["C15", "the hover does not call an update an apply", "Set by this file · `helm`", "!last apply"],
   [
     "C17a",
     "no conflict; a hint that status is ignored, with a fix that removes it",
@@ -147,7 +147,7 @@ export const sentences: readonly Sentence[] = [
     "`nodeSelector` is an atomic",
   ],
   ["C24a", "an error on managedFields, with a fix that cleans all", "9 [managedFields]:\nerror server-set-field", "★ clean-export: "],
-  ["C24a", "owners come from the live object, not from the file's managedFields", "`kubectl` (Apply)"],
+  ["C24a", "owners come from the live object, not from the file's managedFields", "`kubectl` · applies server-side"],
   [
     "C24b",
     "a stale resourceVersion is no ownership conflict",
@@ -184,7 +184,7 @@ export const sentences: readonly Sentence[] = [
     "managedFields are invalid",
     "!has no managedFields",
   ],
-  ["C26e", "an entry without a time is still shown", "`widget-operator` (Update) · a controller (by its name)\n"],
+  ["C26e", "an entry without a time is still shown", "`widget-operator` · a controller (by its name)\n"],
   [
     "C30a",
     "a warning on the overridden duplicate key",

@@ -9,7 +9,6 @@ import type { RoleContext } from "../../../shared/ownership/roles.ts";
 import { describeRole } from "../../../shared/ownership/roles.ts";
 import type { KindInfo, LiveObject, Snapshot } from "../../../shared/ownership/snapshot.ts";
 import {
-  describeWriteMethod,
   formatAge,
   formatCount,
   formatList,
@@ -99,14 +98,21 @@ function includesManagerName({ names }: OwnerDescriptionContext, entry: ManagedF
   return getManagerDisplayName(entry, names).includes(`"${entry.manager}"`);
 }
 
-/** Formats an entry: "`kube-controller-manager` (by scaling) · a controller · last write 3 hours ago". The time is per entry, not per field. */
+/** Formats an entry: "`kube-controller-manager` · scaled it · a controller · last write 3 hours ago". The time is per entry, not per field. */
 function formatManagedFieldsEntry(entry: ManagedFieldsEntry, subject: OwnerDescriptionContext, atomicNote = ""): string {
   const { live, now } = subject;
   const role = describeRole(subject, entry);
   const { manager, apiVersion, time } = entry;
-  const operationText = describeWriteMethod(entry) + (apiVersion === stringAt(live.object, "apiVersion") ? "" : `, as ${apiVersion}`);
+  const otherVersion = apiVersion === stringAt(live.object, "apiVersion") ? undefined : escapeMarkdown(`wrote it as ${apiVersion}`);
+  const parts = [formatCode(manager), describeHowItWrote(entry), otherVersion, role].filter((part) => part !== undefined);
   const lastWriteText = time === undefined ? "" : ` · last write ${escapeMarkdown(formatAge(time, now))}`;
-  return `${formatCode(manager)} (${escapeMarkdown(operationText)})${role === undefined ? "" : ` · ${role}`}${lastWriteText}${atomicNote}`;
+  return `${parts.join(" · ")}${lastWriteText}${atomicNote}`;
+}
+
+/** Undefined for an ordinary update, which is what most managers send. */
+function describeHowItWrote({ operation, subresource }: ManagedFieldsEntry): string | undefined {
+  if (subresource === "") return operation === "Apply" ? "applies server-side" : undefined;
+  return subresource === "scale" ? "scaled it" : escapeMarkdown(`writes its ${subresource}`);
 }
 
 /** Formats the applier's own entry: "Set by this file · `team-cd`, last apply 43 days ago". */
@@ -116,7 +122,7 @@ function describeApplierEntry(entry: ManagedFieldsEntry, subject: OwnerDescripti
     applier.decided && entry.manager === applier.manager && (entry.operation === "Apply" || applier.with !== "server-side");
   const lastWriteText =
     entry.time === undefined ? "" : `, last ${isFromApply ? "apply" : "write"} ${escapeMarkdown(formatAge(entry.time, now))}`;
-  return `Set by this file · ${formatCode(entry.manager)}${isFromApply ? "" : ` (${entry.operation})`}${lastWriteText}${atomicNote}`;
+  return `Set by this file · ${formatCode(entry.manager)}${lastWriteText}${atomicNote}`;
 }
 
 /**

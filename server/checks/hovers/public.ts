@@ -2,4 +2,5 @@
 
 export { buildHover, buildLiveObjectHover, type Hover, type HoverAction } from "./hover.ts";
 export type { HoverRequest } from "./hoverLines.ts";
+export { describeFieldOwners } from "./ownerLines.ts";
 export { describeLineOwners } from "./ownerNote.ts";

@@ -1,22 +1,13 @@
-/**
- * Maps a position in a base, overlay or patch to the rendered object, and adapts that object's hover, since other files may
- * override the value.
- */
-
-import { equalValues } from "../../../shared/fieldpath/compare.ts";
-import { isCollection, stringAt, type Value } from "../../../shared/fieldpath/value.ts";
-import { fieldPathAtOffset, findFieldLocations } from "../../../shared/manifest/locate.ts";
-import { containsOffset, type Range, rangesTouch, shiftRange } from "../../../shared/manifest/model.ts";
-import { formatShortValue } from "../../../shared/ownership/words.ts";
-import { jsonPointerToFieldPath, valueAtPath } from "../../../shared/typed/atPath.ts";
+import { findFieldLocations } from "../../../shared/manifest/locate.ts";
+import { containsOffset, type Range } from "../../../shared/manifest/model.ts";
+import { jsonPointerToFieldPath } from "../../../shared/typed/atPath.ts";
 import { escapeMarkdown } from "../../checks/printers/public.ts";
-import { type FieldSource, findFieldSource, hasFieldSetInFile } from "../../repository/render/public.ts";
+import { type FieldSource, hasFieldSetInFile } from "../../repository/render/public.ts";
 import type { FileAnalyzer } from "../analysis/analysis.ts";
 import { findDocumentAt, type LocatedObject, type OpenFile } from "../openFiles/openFile.ts";
 import type { LocatedHover } from "../types/session.ts";
-import type { AnalyzedFiles } from "./buildAnalysis.ts";
 import type { UnitBuild } from "./builds.ts";
-import { formatSourceLine, isInFileDeclaringObject, listFindingsFromFile, listRenderedObjectIndexes } from "./sourceLocations.ts";
+import { isInFileDeclaringObject, listFindingsFromFile, listRenderedObjectIndexes } from "./sourceLocations.ts";
 
 /** The rendered field that corresponds to an offset in a source file. */
 export interface RenderedFieldPosition {
@@ -98,47 +89,4 @@ export function adaptHoverToSource(
   const prefix = needsObjectName && !renderedHover.markdown.startsWith(objectName) ? `${objectName}: ` : "";
   const suffix = hasFinding ? "" : ` · in ${escapeMarkdown(name)}`;
   return { ...renderedHover, markdown: prefix + renderedHover.markdown + suffix, range, fixes, fixLinksOffset: range.start };
-}
-
-/** Builds a hover that says that the value at an offset in an object's source file is overridden or removed during rendering. */
-export function buildOverriddenValueHover(
-  context: AnalyzedFiles,
-  build: UnitBuild,
-  file: OpenFile,
-  offset: number,
-): LocatedHover | undefined {
-  const { analysis } = context;
-  const { documentCache } = context.sources;
-  const document = findDocumentAt(file, offset);
-  const offsetInDocument = offset - (document?.start ?? 0);
-  const sourceObject = document && documentCache.document(document).objects.find(({ range }) => containsOffset(range, offsetInDocument));
-  if (document === undefined || sourceObject === undefined) return undefined;
-  const objectRange = shiftRange(sourceObject.range, document.start);
-  const index = build.rendering.objects.findIndex(({ sources, value }) => {
-    const origin = sources.get("");
-    // A HelmRelease or a generator is the origin of other objects, whose fields do not correspond to its own.
-    if (origin?.isDeclaration || stringAt(value, "kind") !== sourceObject.kind) return false;
-    return origin !== undefined && origin.file === file.path && rangesTouch(origin.value, objectRange);
-  });
-  const [object, renderedDocument] = [build.rendering.objects[index], build.file.parts[index]];
-  const snapshot = renderedDocument && analysis.getSnapshots(build.file, renderedDocument)[0];
-  const type = snapshot?.kind.type;
-  const path = type && fieldPathAtOffset(sourceObject, offsetInDocument, type)?.path;
-  if (object === undefined || snapshot === undefined || type === undefined || path === undefined) return undefined;
-  const sourceValue = valueAtPath(sourceObject.value, path, type);
-  const value = valueAtPath(snapshot.object.value, path, type);
-  if (sourceValue === undefined || isCollection(sourceValue) || equalValues(sourceValue, value ?? null)) return undefined;
-  const overrideText =
-    value === undefined ? `${build.name} leaves it out` : describeOverride(build, file, findFieldSource(object, path, type), value);
-  const location = findFieldLocations(sourceObject, path, type)[0];
-  if (overrideText === undefined || location === undefined) return undefined;
-  const range = shiftRange(location.key ?? location.value, document.start);
-  return { markdown: escapeMarkdown(overrideText), actions: [], range, fixes: [], fixLinksOffset: range.start };
-}
-
-/** Describes an override in another file, such as "overlays/prod sets 6 instead (bigger.yaml, line 6)". */
-function describeOverride(build: UnitBuild, file: OpenFile, source: FieldSource | undefined, value: Value): string | undefined {
-  const sourceText = source && build.rendering.files.get(source.file);
-  if (source === undefined || sourceText === undefined || source.file === file.path) return undefined;
-  return `${build.name} sets ${formatShortValue(value, 40)} instead (${formatSourceLine(source, sourceText)})`;
 }

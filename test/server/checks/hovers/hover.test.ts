@@ -79,7 +79,7 @@ data:
   a: old   # ${owners}
 `);
   expect(lines).toHaveLength(3);
-  expect(lines[0]).toContain("`m0` (Update)");
+  expect(lines[0]).toContain("`m0`");
   expect(lines[2]).toMatch(/"m1".* 17 more/);
 });
 

@@ -117,15 +117,16 @@ test("findings, hovers and fixes are located at the value or the template line",
   expect(await told(it, "shop/values.yaml", values)).toEqual([]);
 
   const hover = async (name: string, text: string, word: string) => (await it.session.hoverAt(name, text.indexOf(word)))?.markdown;
-  expect(await hover(environment, prod, "replicas")).toBe("Set by the autoscaler · `kube-controller-manager` (by scaling) · a controller");
-  expect(await hover(web, template, "replicas")).toBe("Set by the autoscaler · `kube-controller-manager` (by scaling) · a controller");
+  expect(await hover(environment, prod, "replicas")).toBe("Set by the autoscaler · `kube-controller-manager` · scaled it · a controller");
+  expect(await hover(web, template, "replicas")).toBe("Set by the autoscaler · `kube-controller-manager` · scaled it · a controller");
   expect((await it.session.hoverAt(environment, prod.indexOf("replicas")))?.actions).toContain("resolve");
   expect(await hover(web, template, "minReady")).toBe(
-    "Set by kubectl edit · `kubectl-edit` (Update) · an edit by hand  \nRemove it from the file and it stays 9",
+    "Set by kubectl edit · `kubectl-edit` · an edit by hand  \nRemove it from the file and it stays 9",
   );
   expect(await hover(web, template, "Deployment")).toMatch(/^Apply will fail/);
-  // It is overridden elsewhere, so it affects no object.
-  expect(await hover("shop/values.yaml", values, "replicas")).toBeUndefined();
+  expect(await hover("shop/values.yaml", values, "replicas")).toBe(
+    "store sets 3 instead \\(prod.yaml, line 1\\)  \nSet by the autoscaler · `kube-controller-manager` · scaled it · a controller",
+  );
 
   const fixes = await listMenu(it.session, environment, rangeOf(prod, '"replicas"'));
   expect(fixes.find(({ id }) => id === "take-theirs")).toMatchObject({
@@ -334,7 +335,7 @@ test("the hover of a HelmRelease's value does not advise removing its line", asy
   open("apps/store.yaml", text);
   await session.waitForLiveReads("apps/store.yaml");
   expect((await session.hoverAt("apps/store.yaml", text.indexOf("ready")))?.markdown).toBe(
-    "Set by kubectl edit · `kubectl-edit` (Update) · an edit by hand",
+    "Set by kubectl edit · `kubectl-edit` · an edit by hand",
   );
 });
 
