@@ -97,6 +97,8 @@ export interface AdvisedCommand {
   readonly effect: CommandEffect;
   /** Sentences that list all its consequences, which the editor shows before it copies the line. */
   readonly preview?: readonly string[];
+  /** Sentences about what the user must do before it, such as keeping a former deployer from deleting the object later. */
+  readonly prerequisites?: readonly string[];
   /** For a retirement, whose patch is too long to read: the `migrate --retire` command that previews it, without its inputs. */
   readonly previewLine?: string | undefined;
   /** The line names no context, because the live object was read from a file. */
@@ -105,6 +107,11 @@ export interface AdvisedCommand {
   readonly runsFirst?: true;
   /** Set if the command sends a JSON patch, which can then be written to a file. */
   readonly patch?: PatchCommand;
+}
+
+/** The prerequisites of several commands, each once. */
+export function listStepsBeforeCommands(commands: readonly AdvisedCommand[]): readonly string[] {
+  return [...new Set(commands.flatMap(({ prerequisites = [] }) => prerequisites))];
 }
 
 /** The parts of a `kubectl patch` command. They hold no live object and no value of a Secret. */

@@ -1,5 +1,6 @@
 /** The numbered steps with which a failing `check` ends. */
 
+import { listStepsBeforeCommands } from "../../../shared/ownership/finding.ts";
 import { composeCommandLine } from "../../../shared/ownership/text/kubectlCommands.ts";
 import { capitalize, formatCount, formatList, pluralize } from "../../../shared/ownership/words.ts";
 import { mayBeDisputed } from "../../checks/resolutions/public.ts";
@@ -72,6 +73,7 @@ function listSteps(fields: readonly DisputedField[], getFileName: PlanRun["getFi
   const purposes = [...new Set(recipes.flatMap(({ commands }) => commands.map(({ purpose }) => purpose)))];
   const steps: string[] = [];
   if (editTexts.length > 0) steps.push(`Edit ${formatList(fileNames)}: ${formatList(editTexts, 5)}`);
+  steps.push(...listStepsBeforeCommands(recipes.flatMap(({ commands }) => commands)));
   if (purposes.length > 0)
     steps.push(
       `Run the ${pluralize(recipes.flatMap(({ commands }) => commands).length, "command", "commands")} to ${formatList(purposes)}`,

@@ -30,7 +30,7 @@ export interface JsonResolution extends JsonPreview, Pick<Resolution, "intent" |
 
 export type JsonStep = { readonly description: string } & (
   | { readonly kind: "edit"; readonly file: string; readonly edits: readonly JsonEdit[] }
-  | { readonly kind: "command"; readonly command: string }
+  | { readonly kind: "command"; readonly command: string; readonly prerequisites?: readonly string[] }
   | { readonly kind: "option"; readonly arguments: readonly string[]; readonly isPermanent?: true }
 );
 
@@ -61,7 +61,14 @@ export function toJsonPreview({ files, editTexts, commands, options, effects }: 
   return {
     steps: [
       ...files.map((file): JsonStep => ({ kind: "edit", description, file: getFileName(file.path), edits: listSmallestEdits(file) })),
-      ...commands.map(({ purpose, line }): JsonStep => ({ kind: "command", description: capitalize(purpose), command: line })),
+      ...commands.map(
+        ({ purpose, line, prerequisites = [] }): JsonStep => ({
+          kind: "command",
+          description: capitalize(purpose),
+          command: line,
+          ...(prerequisites.length > 0 && { prerequisites }),
+        }),
+      ),
       ...options.map(
         (option): JsonStep => ({
           kind: "option",

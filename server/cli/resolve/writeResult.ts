@@ -1,6 +1,7 @@
 /** Writes the edits and the patch files of the chosen resolutions, and says what is left to do. */
 
 import type { AdvisedCommand } from "../../../shared/ownership/finding.ts";
+import { listStepsBeforeCommands } from "../../../shared/ownership/finding.ts";
 import { capitalize, formatCount, formatList, pluralize } from "../../../shared/ownership/words.ts";
 import type { PastableCommand } from "../../commit/migrate/public.ts";
 import { writeCommandFiles } from "../../commit/migrate/public.ts";
@@ -88,6 +89,7 @@ function listRemainingSteps(
       `Add --write to ${preview.files.length > 0 ? `change ${formatCount(preview.files.length, "file")}` : "write the patch files"}`,
     );
   if (otherErrorCount > 0) steps.push(`Correct ${formatCount(otherErrorCount, "other error")}: see kubectl ownership check`);
+  steps.push(...listStepsBeforeCommands(preview.commands));
   for (const [index, command] of preview.commands.entries()) {
     const line = written?.commands[index]?.line ?? (needsPatchFile(command) ? undefined : command.line);
     const place = command.lacksContext ? " against its cluster" : "";

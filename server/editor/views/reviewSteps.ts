@@ -1,5 +1,6 @@
 /** What a review leaves to the user once its files are saved: its commands, and then the apply. */
 
+import { listStepsBeforeCommands } from "../../../shared/ownership/finding.ts";
 import { capitalize, toSanitizedLine } from "../../../shared/ownership/words.ts";
 import type { ReviewStep } from "../../../shared/protocol/review.ts";
 import { describeOptionStep } from "../../unit/queries/public.ts";
@@ -16,10 +17,11 @@ export function listReviewSteps(
   lines: readonly CommandLines[] = [],
 ): readonly ReviewStep[] {
   const { commands = [], options = [] } = preview ?? {};
-  const steps = commands.map(({ purpose, lacksContext }, index): ReviewStep => {
+  const steps = listStepsBeforeCommands(commands).map((text): ReviewStep => ({ kind: "instruction", text }));
+  for (const [index, { purpose, lacksContext }] of commands.entries()) {
     const text = `Run the command to ${purpose}${lacksContext ? ", against its cluster" : ""}`;
-    return { kind: "command", text, line: lines[index]?.line };
-  });
+    steps.push({ kind: "command", text, line: lines[index]?.line });
+  }
   if (options.length > 0) {
     // An option that is added to the apply of a whole folder would also act on files that the review has not seen.
     const scope = unitName === undefined && applyLine === undefined ? " (this file only)" : "";

@@ -6,6 +6,7 @@ import { printJson } from "../../../shared/fieldpath/json.ts";
 import { cli } from "../../support/cli.ts";
 import { readFixture } from "../../support/fixture.ts";
 import { folderWith } from "../../support/folder.ts";
+import * as shop from "../../support/shop.ts";
 
 const inputs = "-f web.yaml --live live.json --field-manager ci --server-side";
 
@@ -325,4 +326,15 @@ describe("fix follows the resolutions", () => {
     await fixAsKubectl(root, "--keep-live");
     expect(read()).toContain("    app: web\n    tier: front\n    zone: a\n");
   });
+});
+
+test("a take-over starts with the step that keeps the former deployer from deleting the object", async () => {
+  const liveJson = JSON.stringify(shop.liveObject("web"))
+    .replace("kube-controller-manager", "Terraform")
+    .replace('"subresource":"scale",', "");
+  const { root } = folderWith({ "web.yaml": shop.manifest, "live.json": liveJson });
+  const line = "resolve -f web.yaml --live live.json --field-manager team-cd --server-side --choose replicas=take-over";
+  expect((await cli(line, { cwd: root })).stdout).toMatch(/"terraform state rm".*\n +\d\. To take over from Terraform/);
+  const { steps } = JSON.parse((await cli(`${line} -o json`, { cwd: root })).stdout);
+  expect(steps).toMatchObject([{ kind: "command", prerequisites: [expect.stringContaining("terraform state rm")] }]);
 });

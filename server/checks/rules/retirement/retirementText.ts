@@ -76,7 +76,13 @@ const getCommandBuilder = memoize((snapshot: Snapshot) =>
     const command =
       step && buildPatchCommand(step.target, describePurpose(snapshot, retirement, step), step.operations, step.undoOperations);
     if (command === undefined || command.line.length > maxCommandLength) return undefined;
-    return { ...command, preview: describeRetirement(snapshot, retirement), previewLine: composeRetireCommand(retirement.entries) };
+    const prerequisites = listOtherUnits(snapshot, retirement).map(describeFirstStep);
+    return {
+      ...command,
+      prerequisites,
+      preview: describeRetirement(snapshot, retirement),
+      previewLine: composeRetireCommand(retirement.entries),
+    };
   }),
 );
 

@@ -116,12 +116,16 @@ test("a take-over ends in a short command, whose patch and undo are written only
   const patchFolder = path.join(path.dirname(fileURLToPath(uri)), "ownership-patches");
   const accept = async (fingerprint: string) =>
     (await request(acceptReviewRequest, { uri, choices: { [shown.rows[0]?.id ?? ""]: "take-over" }, fingerprint })) as Review;
-  expect((await accept("outdated")).steps[0]?.line).toBeUndefined();
+  expect((await accept("outdated")).steps[1]).toEqual({
+    kind: "command",
+    text: "Run the command to take over from Terraform, against its cluster",
+  });
   expect(existsSync(patchFolder)).toBe(false);
 
   const { steps } = await accept(shown.fingerprint);
-  expect(steps.map(({ kind }) => kind)).toEqual(["command", "instruction", "undo"]);
-  const [, patchFile = ""] = /^kubectl patch .* --patch-file (\S+)$/.exec(steps[0]?.line ?? "") ?? [];
+  expect(steps.map(({ kind }) => kind)).toEqual(["instruction", "command", "instruction", "undo"]);
+  expect(steps[0]?.text).toContain('run "terraform state rm"');
+  const [, patchFile = ""] = /^kubectl patch .* --patch-file (\S+)$/.exec(steps[1]?.line ?? "") ?? [];
   expect(path.dirname(path.normalize(patchFile))).toBe(patchFolder);
   expect(readFileSync(patchFile, "utf8")).toContain("managedFields");
 });
