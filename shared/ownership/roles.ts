@@ -1,7 +1,12 @@
 /**
  * Decides the role of each managedFields entry. Findings, hovers, `blame` and the order of fixes follow from it.
- * Invariant: the applier's entries come first, then the user's `roles`. A tool that identifies itself keeps its role, since a person or a
- * manifest can write any field. Any other entry is judged by what it holds, then by its name, and last by a guess.
+ * Invariant: the applier's entries come first, then the user's `roles`. A tool that identifies itself keeps its role,
+ * since a person or a manifest can write any field. Any other entry is judged by what it holds, then by its name, and
+ * last by a guess.
+ *
+ * `managerTable.ts` has every known name with its source, and `managers.ts` looks names up. `roleEvidence.ts` judges
+ * the other managers by their fields, and `server/unit/analysis/evidentControllers.ts` carries that from one object to
+ * the next.
  */
 
 import type { ManagedFieldsEntry, ManagerIdentity } from "../apply/model.ts";

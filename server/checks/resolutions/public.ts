@@ -1,4 +1,30 @@
-/** What other groups may use of this folder: the resolutions of a finding, their simulation, and their wording. */
+/**
+ * What other groups may use of this folder: the resolutions of a finding, their simulation, and their wording.
+ *
+ * A dispute passes through these steps:
+ * 1. What did the deployer last apply? `shared/ownership/history`. `unit/liveState/commitStore.ts` reads Git for it,
+ *    only for files with a dispute.
+ * 2. Who changed the field? `shared/ownership/authorship.ts`.
+ * 3. Which steps carry out each intent? `proposals.ts`.
+ * 4. Does the evidence decide? `recommendation.ts`.
+ * 5. Which edits of the user's files make those steps? `unit/queries/resolutions/writeChoices.ts`, which renders
+ *    overlays and charts.
+ * 6. Does the apply succeed, and the next one? `simulation.ts` for one object, and `unit/queries/resolutions/trial.ts`
+ *    for a whole apply.
+ * 7. What differs afterwards? `consequences.ts`.
+ *
+ * The first four are cheap enough for a keystroke, and give the advice. The others run only on request, and turn a
+ * proposal into a resolution. `cli/resolve` asks the questions, and prints the combined result.
+ *
+ * In the editor, a finding carries its proposals as offers (`offers.ts`). `editor/lsp/contestedFields.ts` tries them
+ * when typing pauses, and the squiggle, lens, hover and quick fixes are all printed from those that pass. `fixesAt`
+ * computes no resolution. "Fix all" and `fix` make the few that are safe unasked
+ * (`checks/fixes/preferredResolution.ts`).
+ *
+ * Two commands do not start from a dispute. `fix --keep-live` also covers fields without a finding, so it selects its
+ * fields itself, and writes them as `take-theirs` does. `explain` has its own advice where it has only an error text,
+ * and so nothing to simulate.
+ */
 
 export type { AdviceContext, AdvisedIntents } from "./advice.ts";
 export { adviseOnDispute, selectAdvisedIntents } from "./advice.ts";

@@ -1,4 +1,14 @@
-/** What other groups may use of this folder: running the rules, the rules that other stages report, and their shared advice. */
+/**
+ * What other groups may use of this folder: running the rules, the rules that other stages report, and their shared
+ * advice.
+ *
+ * - A rule puts advice that needs simulations of its own in `advise`, which simulated fixes never call.
+ * - `left-behind` and `edited-by-hand` report what `shared/ownership/fields/leftovers.ts` finds: the fields that the
+ *   live object has and the file would not create.
+ * - `retirement` plans the patch that hands a former deployer's fields over, for findings, the take-over and `migrate
+ *   --retire`. Its `protectedFields.ts` lists what it leaves out.
+ * - `commands` simulates the effect of any command, and judges the deployer's next run after it.
+ */
 
 export { adviseApplyingChartCrds } from "./advice/charts.ts";
 export { describeDataLostByDeletion, findAbandonedClaims } from "./advice/dataLoss.ts";

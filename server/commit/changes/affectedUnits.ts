@@ -1,6 +1,35 @@
 /**
- * Finds the units that a change affects, by building those that it can reach in base and head. A unit is affected if its deployer object
- * or its rendering differs. If the rendering is only partly known, a changed input is enough, and if its inputs are, any change in reach.
+ * Finds the units that a change affects, by building those that it can reach in base and head. A unit is affected if
+ * its deployer object or its rendering differs. If the rendering is only partly known, a changed input is enough, and
+ * if its inputs are, any change in reach.
+ *
+ * This is the folder's main file. The service opens a second workspace on the base revision, so both sides are indexed
+ * and rendered by the same code.
+ *
+ * Which units are built:
+ * - `reach.ts` reads only the indexes, and errs towards "reached".
+ * - `inputSets.ts` says whether a build's set of inputs is complete. For plugins, Jsonnet and templated paths it is
+ *   not, and `openReaders.ts` finds their reach from the indexes and the texts.
+ * - `unresolvedInputs.ts` gives a unit a gap if a ConfigMap or Secret that it takes values from changes, and no lookup
+ *   finds it.
+ * - `outOfReach.ts` lets the command line stop before any build, if the changed documents, workflows or hidden files
+ *   are within no unit's reach, and no folder is added or removed.
+ *
+ * Three checks catch what a prediction has missed. The comparison keeps their evidence in `buildRecords.ts`.
+ * - `backstop.ts` compares each finished plan with the unit's two renderings, also if the plan is against a real
+ *   cluster.
+ * - `accountForFiles.ts` then gives each changed file a status.
+ * - `unaccountedData.ts` adds a possible deletion for each object with data that the base deploys and neither the head
+ *   nor a plan accounts for. It runs before causes are located. `deployedObjects.ts` lists a side's objects, from
+ *   `writtenObjects.ts` where the build lacks them, and `removedDeployers.ts` takes a cascade from the base where no
+ *   inventory tells.
+ *
+ * `inputChanges.ts` shows the changed inputs of what was not rendered. Env files, helper templates and Jsonnet are read
+ * only roughly, so an equal outline of them proves nothing.
+ *
+ * `namesakes.ts` pairs a deployer object with the base by its identity in the cluster. `unitUse.ts` alone says whether
+ * anything applies a unit, and `rivalDeclarations.ts` finds the copies of a declaration. A plan's `duplicateOf` affects
+ * only the counts, so a copy hides no finding.
  */
 import path from "node:path";
 import { getOrCompute } from "../../../shared/fieldpath/collections.ts";

@@ -1,4 +1,22 @@
-/** Collects the units of a commit as they are predicted, and holds back those whose result depends on others. */
+/**
+ * Collects the units of a commit as they are predicted, and holds back those whose result depends on others.
+ *
+ * `runCommit.ts` then orders the Flux and Argo CD units, holds back those that wait for a failing one, and decides what
+ * becomes of an object that moves. It predicts a unit again, with one `CommitView` of what the others have done
+ * (`commitView.ts`), in three cases:
+ * - Another unit changes its CRDs, Namespaces, spec or project first.
+ * - It may run with the spec that it has in the cluster: its parent is late or blocked, or its chart is not packaged
+ *   again.
+ * - It may run with its new spec while its source still has the old files. `mixedStates.ts` keeps only the data loss of
+ *   both races.
+ *
+ * Flux runs again whenever the commit changes what it waits for. Argo CD compares with the live objects, so it runs
+ * once per prediction.
+ *
+ * References are resolved last, for all units (`brokenReferences.ts`). Each prediction keeps what its objects need and
+ * offer as `links`, by the table in `shared/ownership/references.ts`. What the order within one unit breaks is part of
+ * that unit's prediction (`unit/plan/relateObjects.ts`).
+ */
 
 import { isForOtherCluster, runUnit } from "../../unit/plan/public.ts";
 import type { PredictedUnit } from "../../unit/types/public.ts";

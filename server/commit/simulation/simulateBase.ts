@@ -1,6 +1,15 @@
 /**
- * Applies the base of a change, and gives each unit of the head its view of the result. Environments often name the same objects, so a
- * unit sees its own former objects first, and otherwise only those of deployers with the same root and destination.
+ * Applies the base of a change, and gives each unit of the head its view of the result. Environments often name the
+ * same objects, so a unit sees its own former objects first, and otherwise only those of deployers with the same root
+ * and destination.
+ *
+ * This is the main file of the folder, which serves `--base`. The base is planned against an empty cluster, and the
+ * predicted objects are kept with their Secret values masked. `repository/deployers/appliedState.ts` adds what each
+ * deployer records. The view is a `Cluster`, so the analysis does not know that it is simulated.
+ *
+ * A unit that does not build in the base is taken from an earlier commit (`lastBuilds.ts`), and whatever stays unknown
+ * is a gap of the head. Where `commit/changes/unitUse.ts` doubts that anything applies a unit, its failures become
+ * conditional (`doubtfulFailures.ts`) and its guessed changes are withdrawn (`unreadChanges.ts`).
  */
 import { groupByEachKey } from "../../../shared/fieldpath/collections.ts";
 import { isMap, type Value } from "../../../shared/fieldpath/value.ts";

@@ -1,6 +1,18 @@
 /**
- * Gives a session a store of plans, tells that what changes, and answers for open files with what stands there. A file's own findings are
- * shown at once in any case.
+ * Wraps a session: it feeds the store of plans, and every answer about an open file passes through it. A file's own
+ * findings are shown at once in any case.
+ *
+ * This is the folder's main file. An open file's session knows one unit at a time, and this folder adds the commit. It
+ * runs the service of `check --changed-since` whenever typing pauses or the disk or the cluster changes, or that of
+ * `--base` if there are no live objects.
+ * - `tracker.ts` decides when to plan, `baseline.ts` opens the base, and `comparison.ts` plans. Unsaved texts stand in
+ *   for their files in the head's indexes.
+ * - `shared/changeBase.ts` finds the base, for the client too.
+ * - `oldProblems.ts` marks the errors that the base has too, and `fallback.ts` fills in from the base what the cluster
+ *   did not show.
+ * - The indexes (`keptWorkspace.ts`) and the predictions outlive a plan. With up to 5,000 inputs, the indexes are read
+ *   before the first edit. Git, not file events, tells which of them an edit outdates.
+ * - Live objects are kept for 30 s, or until any read or watch finds another answer (`liveReads.ts`).
  */
 
 import path from "node:path";

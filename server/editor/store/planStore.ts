@@ -1,4 +1,14 @@
-/** Holds the plan of the user's changes and that of Check Workspace, and gives every surface one snapshot of them to read. */
+/**
+ * Holds the plan of the user's changes and that of Check Workspace, and gives every surface one versioned snapshot of
+ * them to read. This is the folder's main file.
+ * - `standing.ts` alone decides whether one of them or an open file's own plan stands, and whether it is current.
+ *   `standingFindings.ts` does the same for each finding of an open file. While the plan is outdated, only a failure of
+ *   the file's own stands, and every other verdict reads "checking…".
+ * - An obstacle is the reason why a file has no verdict now: a syntax error, a context that is not connected, an
+ *   outage, or a unit that does not build (`obstacles.ts`). It replaces every verdict but a predicted harm.
+ * - `unsavedFiles.ts` compares the open texts with the disk, and `echoes.ts` drops a finding that another open file
+ *   shows.
+ */
 
 import { getOrCompute } from "../../../shared/fieldpath/collections.ts";
 import type { PreviewTarget } from "../../../shared/protocol/preview.ts";

@@ -1,4 +1,12 @@
-/** What other groups may use of this folder: bounded reads, Git revisions, programs and the repository index. */
+/**
+ * What other groups may use of this folder: bounded reads, Git revisions, programs and the repository index.
+ *
+ * `git/revision.ts` opens a Git revision as a mount: a folder that exists only in memory, which the readers of
+ * `regularFile.ts` resolve like any other. Base and head index a file that they have in common only once.
+ *
+ * The command line reads a small file synchronously once the disk has answered for it or its folder. During one plan it
+ * also remembers what the disk has answered (`diskMemo.ts`), except in the cache of downloads.
+ */
 
 export { parseChartReference, selectReleasesUsingFile } from "./configuredReleases.ts";
 export { couldBeDeploymentInput, hasDeploymentInputName, hasDocumentationName, hasHiddenInputName } from "./deploymentInputs.ts";

@@ -1,4 +1,15 @@
-/** What other groups may use of this folder: renderings with their sources, and Helm releases. */
+/**
+ * What other groups may use of this folder: renderings with their sources, and Helm releases.
+ *
+ * Simple kustomizations and plain patches of custom resources are built in process, and
+ * `test/cluster/kustomizeDifferential.test.ts` compares them with kubectl. When many other kustomizations wait at once,
+ * they share runs of kustomize (`kustomize/buildQueue.ts`). Each must get the result of a run of its own:
+ * `kustomize/mergedTrees.ts` keeps them apart by namespace and leaves out those that reach across namespaces, and an
+ * error always comes from a separate run.
+ *
+ * Base and head share a run of Helm that gets the same bytes (`helm/sharedRuns.ts`), unless the chart may use random
+ * values or the time.
+ */
 
 export { createDisablingValueFinder, type DisablingChartValue } from "./helm/disablingValue.ts";
 export { plansHooks } from "./helm/hooks.ts";

@@ -1,4 +1,9 @@
-/** What other groups may use of this folder: open files, their documents and their cluster. */
+/**
+ * What other groups may use of this folder: open files, their documents and their cluster.
+ *
+ * Only the last 32 documents stay parsed, or in a batch run 512 KiB of small ones (`documentCache.ts`). With more than
+ * that, a batch run keeps only each object's `ManifestLinks`, and parses again to locate a finding.
+ */
 
 export { isComparedWithLive } from "./documentCache.ts";
 export { findDocumentAt, type LocatedObject, OpenFile, type YamlDocument } from "./openFile.ts";

@@ -1,4 +1,13 @@
-/** What other groups may use of this folder: the answers and fixes that need a whole unit. */
+/**
+ * What other groups may use of this folder: the answers and fixes that need a whole unit.
+ *
+ * An open file has one list of units (`FileUnit`), and one plan for each. The status, lenses and hovers read an outline
+ * of these plans, which reuses the objects of unchanged documents.
+ *
+ * `resolutions` writes and tries the proposals of `checks/resolutions`. `unowned` plans Remove Fields I Don't Own, for
+ * the editor's review and for `fix --unowned`: it removes the fields that nobody contests, and writes the chosen
+ * resolutions on top. `client/review` only shows its answer.
+ */
 
 export { isRenderedPosition, noObjectHereMessage, type QueryContext } from "./context.ts";
 export { maxExportLength } from "./exportFix.ts";

@@ -1,7 +1,15 @@
 /**
  * The asynchronous pipeline shared by the language server and the CLI.
- * Invariants: results reflect the latest text and live object; only a hover waits for the network, for 250 ms; a closed file's
- * state is dropped.
+ * Invariants: results reflect the latest text and live object; only a hover waits for the network, for 250 ms; a closed
+ * file's state is dropped.
+ *
+ * The graph of `io/caching/graph.ts` tracks what depends on texts, live objects, schemas, settings and the time, which
+ * moves in steps of 15 s. Whatever waits for the network or the disk is an input that arrives later. Rendering is
+ * asynchronous and lies outside the graph, so the session invalidates builds and deletions itself.
+ * `test/server/editor/session/randomWork.test.ts` plays random edits, and checks that every changed answer was
+ * announced and equals that of a new session.
+ *
+ * A batch session reads only when its caller waits, in two rounds. Its clock stands still, so no answer expires.
  */
 
 import { setImmediate } from "node:timers/promises";
