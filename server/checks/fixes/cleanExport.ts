@@ -6,12 +6,17 @@ import { keepsWritingField } from "./leaveField.ts";
 import { isExportedFromCluster } from "./unowned/candidates.ts";
 import { findUnownedFields } from "./unowned/unownedFields.ts";
 
-/** The hover link of an export. A click takes the first fix that has it, which is the one for the whole file. */
+/**
+ * The hover link text for a manifest that was exported from a cluster. A click on it runs the first fix with this link,
+ * which is the fix for the whole file.
+ */
 export const exportFixLink = "Clean up the export";
 
 /**
- * Removes all server-set fields that an export from a cluster left in one object. Without its `resourceVersion`, a field that a controller
- * keeps writing would silently undo that controller's work. So such a field goes too, though never on save, or the fix is not preferred.
+ * Removes all server-set fields that an export from a cluster left in one object. Once `resourceVersion` is gone, an
+ * apply would silently reset the fields that a controller keeps writing, such as autoscaled replicas. So the fix
+ * removes those too, and is preferred only if it can remove them all. It does not run on save if a new object would
+ * then lack one of them.
  */
 export const removeServerSetFields: FixProvider = {
   id: "clean-export",

@@ -31,8 +31,9 @@ export function addDrawbackToTitle(
 }
 
 /**
- * Whether a fix may head the menu, where it is taken unread. Pinning only postpones the conflict. Undoing an edit may come first only if the
- * server would refuse that edit even with force, or take it only in a new object.
+ * Whether a fix may be first in the menu, where users accept it without reading. A fix that pins a controller's value
+ * may not, since it only postpones the conflict. One that undoes the user's edit may only if the field is immutable, or
+ * if the server would refuse the apply even with force.
  */
 export function mayComeFirst({ snapshot, code }: FindingToFix, { drawback }: OfferedFix): boolean {
   if (drawback === "discardsEdit")
@@ -40,7 +41,10 @@ export function mayComeFirst({ snapshot, code }: FindingToFix, { drawback }: Off
   return drawback !== "pinsValue";
 }
 
-/** `after` is the snapshot after the fix. */
+/**
+ * Finds a fix's drawback: that it undoes the user's edit, or else the one that its provider set. `after` is the
+ * snapshot after the fix.
+ */
 export function findDrawback(target: FindingToFix, offer: OfferedFix, after: Snapshot): FixDrawback | undefined {
   return discardsOwnChange(target, after) ? "discardsEdit" : offer.drawback;
 }
@@ -58,5 +62,9 @@ function discardsOwnChange({ snapshot, code, path }: FindingToFix, after: Snapsh
   return !keepsEdit && hasOwnChange(snapshot, change);
 }
 
-/** Findings without a dispute that the file's value and the live value differ. Other fixes correct the value, as the user asks of them. */
+/**
+ * The findings, other than disputes, that report a difference between the file's value and the live value. Only their
+ * fixes can undo an edit unexpectedly: for a finding such as `wrong-type`, changing the value is what the user asked
+ * for.
+ */
 const codesOfDifferingValues = ["immutable-field", "image-rollback"];

@@ -33,7 +33,10 @@ export interface SavedFile {
   readonly objects: readonly Snapshot[];
 }
 
-/** Why a user might regret a fix. `dropsItems`: items of other managers are lost for good. `pinsValue`: it writes a value that a controller moves. */
+/**
+ * Why a user might regret a fix. `dropsItems`: list items of other managers are lost for good. `discardsEdit`: it
+ * undoes the user's own edit. `pinsValue`: it writes a value into the file that a controller keeps changing.
+ */
 export type FixDrawback = "dropsItems" | "discardsEdit" | "pinsValue";
 
 /** One way to resolve a finding, from the provider to every output. `PlanFix` and `FileFix` add which files it edits. */
@@ -101,7 +104,10 @@ export interface FixProvider {
   readonly id: string;
   /** The codes of the findings that its fixes can resolve. */
   readonly findingCodes: readonly string[];
-  /** The resolution that does the same. A contested field that has it gets no such fix. */
+  /**
+   * The intent of the resolution that does the same as this fix. If a finding's dispute has a proposal for that intent,
+   * the fix is not offered.
+   */
   readonly replacedBy?: Intent;
   propose(target: FindingToFix): FixProposal | readonly FixProposal[];
 }

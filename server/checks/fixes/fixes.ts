@@ -28,7 +28,7 @@ import { useLiveOrder } from "./useLiveOrder.ts";
 import { useLiveValue } from "./useLiveValue.ts";
 import { writeAsStored } from "./writeAsStored.ts";
 
-/** The fixes that are no resolutions of a dispute, in menu order. */
+/** All fix providers, in menu order. The resolutions of disputes are offered separately, by `checks/resolutions`. */
 export const fixes: readonly FixProvider[] = [
   mergeManagedFieldsEntry,
   useLiveValue,
@@ -62,7 +62,7 @@ export function listHoverLinkFixes(target: FindingToFix): readonly OfferedFix[] 
   return workingFixes.length > 0 || linkedOffers.length === 0 ? workingFixes : listSimulatedFixes(target);
 }
 
-/** Like `listSimulatedFixes`, for what is fixed without a menu. */
+/** Like `listSimulatedFixes`, but only the preferred fixes, which are applied without showing a menu. */
 export function listPreferredFixes(target: FindingToFix): readonly OfferedFix[] {
   return selectWorkingFixes(target, proposePreferredFixes(target)).filter(({ preferred }) => preferred);
 }
@@ -92,7 +92,8 @@ function judgeFix(target: FindingToFix, offer: OfferedFix): JudgedFix | undefine
   const after = offer.afterCommand === undefined ? simulate(snapshot, offer.edits) : offer.afterCommand();
   if (after === undefined || causesNewError(snapshot, after)) return undefined;
   if (offer.copies !== undefined && findNextRunHarm(snapshot, after) !== undefined) return undefined;
-  // An unknown field is needed on no cluster, and hides what else the file lacks.
+  // Removing an unknown field cannot break the object's creation. It can only reveal errors that the unknown field hid,
+  // such as a missing required field, and these must not count against the fix.
   const removesKnownField = offer.fieldRemovals !== undefined && target.code !== "unknown-field";
   if (removesKnownField && breaksObjectCreation(snapshot, after)) return undefined;
   const endsFinding = resolvesFinding(snapshot, after, target);
@@ -106,7 +107,10 @@ function judgeFix(target: FindingToFix, offer: OfferedFix): JudgedFix | undefine
   };
 }
 
-/** The preferred fixes of a finding before they are simulated, with the resolution that is safe to make unasked. */
+/**
+ * The preferred fixes of a finding before simulation, including the dispute's resolution if that is safe to apply
+ * without asking.
+ */
 export function proposePreferredFixes(finding: FindingToFix): readonly OfferedFix[] {
   const target: FindingToFix = { ...finding, wantsPreferredOnly: true };
   const resolution = proposePreferredResolution(target);

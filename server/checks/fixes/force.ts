@@ -17,7 +17,10 @@ import type { FindingToFix, FixProposal, FixProvider, SavedFile } from "./fix.ts
 import { toForcedSnapshot } from "./simulate.ts";
 import { addRemarkToTitle, fitFieldIntoTitle } from "./titles.ts";
 
-/** Forces the first apply of an object that has no managedFields. The finding is about the whole object, so its first conflict stands for it. */
+/**
+ * Forces the first apply of an object that has no managedFields. The finding is about the whole object, so the fix is
+ * built from the object's first conflict.
+ */
 export const forceFirstApply: FixProvider = {
   id: "force",
   findingCodes: ["first-apply"],
@@ -52,7 +55,8 @@ function proposeForce({ snapshot, file, listConflictingSnapshots }: FindingToFix
     ];
   }
   const savedFile = isForceSafe ? file?.() : undefined;
-  // Without a command, a change of the user's would have only fixes that undo it. The flag goes into the user's own apply.
+  // If no full command can be built, offer the bare flag for the user's own `kubectl apply`. Otherwise every fix for a
+  // field that the user edited would undo that edit.
   const needsFlag = isForceSafe && !resetsReplicas && hasOwnChange(snapshot, conflict);
   const [noun, copies] = (savedFile && composeForcedApply(savedFile)) ?? (needsFlag ? forceFlag : []);
   if (copies === undefined) return [];

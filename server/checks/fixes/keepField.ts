@@ -19,7 +19,7 @@ export const addLiveFieldsToFile: FixProvider = {
     const missingFields = wantsPreferredOnly || snapshot.object.kind === "Secret" ? [] : listMissingFields(target);
     const writes = missingFields.map(({ path: missingPath, live }) => ({ path: missingPath, value: live }));
     if (writes.length === 0) return [];
-    // The one value that is not the live one, see `listMissingFields`.
+    // `serviceAccountName: "default"` is the only write that does not copy a live value. See `listMissingFields`.
     if (missingFields.some(({ isReplacement }) => isReplacement)) return { title: defaultAccountTitle, link: defaultAccountTitle, writes };
     const pinsValue = missingFields.some(
       (missing) => isLeftToOwner(snapshot, { others: [], ...missing }) && areAllAutomaticWriters(snapshot, missing.others ?? []),

@@ -47,8 +47,9 @@ export function needsIgnoreRule(snapshot: Snapshot, field: OwnedField): boolean 
 }
 
 /**
- * Whether leaving a field to its controllers drops an edit that could last. Many operators only fill in or rewrite their own custom
- * resource, and then accept a forced value. An autoscaler never does.
+ * Whether leaving a scalar to its controllers would drop an edit of the user's that a forced apply could make
+ * permanent. Many operators only fill in or normalize their custom resource, and then accept a forced value.
+ * Autoscalers and injectors overwrite it again.
  */
 export function dropsLastingEdit(snapshot: Snapshot, conflict: FieldConflict): boolean {
   const { path, managers, sent } = conflict;
@@ -56,7 +57,10 @@ export function dropsLastingEdit(snapshot: Snapshot, conflict: FieldConflict): b
   return !includesAutoscaler(snapshot, managers) && !isInjectedValue(snapshot, conflict) && isEditedByUser(snapshot, path);
 }
 
-/** The field, and its namesakes that the same managers set in other items: the `caBundle` of each webhook. */
+/**
+ * Lists the field and the same field of other list items that the same managers contest, such as the `caBundle` of each
+ * webhook.
+ */
 export function listSameFields(snapshot: Snapshot, { path, managers }: OwnedField): readonly FieldPath[] {
   const identify = (fieldPath: FieldPath): string => printPath(fieldPath.filter(({ kind }) => kind === "field"));
   const namesakes = [...predict(snapshot).conflicts, ...listOverwrittenFields(snapshot)].filter(

@@ -23,7 +23,10 @@ export const mergeManagedFieldsEntry: FixProvider = {
   },
 };
 
-/** Undefined if the retirement has no command, or if that removes values instead of merging entries. */
+/**
+ * Turns a retirement into a fix. Undefined if it has no command, or if its command removes values instead of merging
+ * entries.
+ */
 function proposeRetirement(snapshot: Snapshot, retirement: Retirement): FixProposal | undefined {
   const command = adviseRetirement(snapshot, retirement)?.command;
   const { step } = retirement;

@@ -1,4 +1,7 @@
-/** The resolutions that "Fix all", fixes on save and `fix` make without asking. All others are offers, which are tried one field at a time. */
+/**
+ * The resolutions that "Fix all", fixes on save and `fix` apply without asking. The user chooses all other resolutions,
+ * one field at a time.
+ */
 
 import { isFilledByClusterIfOmitted } from "../../../shared/ownership/fields/injectedFields.ts";
 import { findContestedField } from "../../../shared/ownership/predict.ts";
@@ -31,10 +34,14 @@ function proposeLiveSpelling(dispute: Dispute): IdentifiedProposal | undefined {
   return edits?.length ? { id: useLiveValue.id, title: "Use the live spelling", preferred: true, edits } : undefined;
 }
 
-/** Only for fields that are injected on every cluster and, on explicit request, for autoscaled replicas. */
+/**
+ * Proposes removing the field from the file, but only if it is injected on every cluster, or is an autoscaled replica
+ * count. The replica count is not removed on save.
+ */
 function proposeRemoval({ snapshot, field }: Dispute, { liveChange, resetsOnce }: Proposal): IdentifiedProposal | undefined {
   const { path, managers } = field;
-  // Without its command, the edit would make the next apply reset the field. So may the edit of a field that the file holds at the moment.
+  // If the proposal needs a command first, the edit alone would make the next apply reset the field. The same can
+  // happen to a flipping field that the file's applier owns at the moment.
   if (liveChange !== undefined) return undefined;
   if (findContestedField(snapshot, path) === undefined && findFlippingField(snapshot, path) !== undefined) return undefined;
   if (dropsLastingEdit(snapshot, field)) return undefined;

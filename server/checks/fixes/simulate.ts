@@ -55,7 +55,10 @@ export function causesNewError(before: Snapshot, after: Snapshot): boolean {
   return hasNewProblem(listErrors, before, after);
 }
 
-/** Whether the fix causes an error. A resolution may lose data, which its consequences then say. */
+/**
+ * Like `causesNewError`, but ignores data loss. A resolution is allowed to lose data, because its consequences announce
+ * that.
+ */
 export function causesNewFailure(before: Snapshot, after: Snapshot): boolean {
   const listErrors = (snapshot: Snapshot): readonly string[] =>
     listProblems(snapshot).flatMap((finding) => (finding.severity === "error" ? [getFindingKey(finding)] : []));

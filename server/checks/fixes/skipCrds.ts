@@ -3,7 +3,10 @@ import { findConflict } from "../../../shared/ownership/predict.ts";
 import type { Applier } from "../../../shared/ownership/snapshot.ts";
 import type { FixProvider } from "./fix.ts";
 
-/** Offers `--skip-crds`, for a chart whose CRDs were installed with kubectl. The object is then not applied, which no resolution describes. */
+/**
+ * Offers `--skip-crds`, for a chart whose CRDs were installed with kubectl. This is a fix rather than a resolution,
+ * because no intent stands for leaving a whole object out of the apply.
+ */
 export const skipChartCrds: FixProvider = {
   id: "skip-crds",
   findingCodes: ["apply-conflict"],

@@ -3,7 +3,7 @@ import { diffLines } from "diff";
 import { computeSpanningEdit } from "../../../shared/manifest/applyEdits.ts";
 import { shiftEdits, type TextEdit } from "../../../shared/manifest/model.ts";
 
-/** The search for the shortest diff is quadratic. */
+/** Limits the line diff, whose time is quadratic. Beyond this limit, one edit spans all changes. */
 const maxChangedLines = 2_000;
 
 /** One edit for each changed place. Unlike a spanning edit, they repeat no unchanged line, which may hold a Secret's value. */
@@ -21,7 +21,10 @@ export function computeTextEdits(oldText: string, editedText: string): readonly 
   return edits;
 }
 
-/** Removals from one line, as in a flow map, stay removals. */
+/**
+ * Narrows a replacement to the text that differs. If the new text only lacks parts of the old, as when keys leave a
+ * one-line flow map, returns one deletion per part, so that no edit repeats the text between them.
+ */
 function narrowReplacement(oldText: string, newText: string): readonly TextEdit[] {
   const edit = computeSpanningEdit(oldText, newText);
   const removals: TextEdit[] = [];

@@ -45,7 +45,10 @@ export function fitValueIntoTitle(value: Value, otherValue: Value | undefined, c
   return fitTextIntoTitle(text, composeTitle);
 }
 
-/** Puts a remark in place of a title's own. Takes the first of `titles` that leaves room for it, or else shortens the last. */
+/**
+ * Appends `remark` in parentheses, replacing any remark that the title has. Uses the first of `titles` that leaves room
+ * for it, or else shortens the last.
+ */
 export function addRemarkToTitle(titles: readonly string[], remark: string): string {
   const composeTitle = (text: string): string => `${text} (${remark})`;
   const texts = titles.map((title) => (title.endsWith(")") && title.includes(" (") ? title.slice(0, title.lastIndexOf(" (")) : title));

@@ -13,7 +13,9 @@ import type { FixProvider } from "./fix.ts";
 import { buildLiveValueEdits } from "./keepLive/writeLiveValue.ts";
 import { fitFieldIntoTitle, fitValueIntoTitle } from "./titles.ts";
 
-/** The one name of every fix that copies a value from the cluster into the file. It is their link, and starts their titles. */
+/**
+ * The label shared by all fixes that copy a live value into the file. It is their hover link, and starts their titles.
+ */
 export const useLiveValueName = "Use the live value";
 
 /**

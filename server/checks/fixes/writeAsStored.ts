@@ -24,7 +24,8 @@ export const writeAsStored: FixProvider = {
 
 function proposeRemoval(snapshot: Snapshot, { path }: UnsettledField): FixProposal | readonly [] {
   const { object, kind } = snapshot;
-  // The removal takes emptied parents with it, and an empty map may mean something: `automated: {}`.
+  // Removing a field also removes the parents that become empty, but an empty map can be significant, as
+  // `automated: {}` is in an Argo CD Application.
   if (storesSameObject(snapshot, dropFields(object, [path], kind.type).edits)) {
     const title = fitFieldIntoTitle(path, (name) => `Remove ${name} from the file`);
     return { title, link: "Remove from file", preferred: true, isSkippedOnSave: true, fieldRemovals: [{ path }] };

@@ -6,7 +6,10 @@ import { formatCount, formatOwnerNames, formatShortFieldPath } from "../../../sh
 import { findExistingPathPrefix } from "../../../shared/typed/atPath.ts";
 import { escapeMarkdown, formatCode } from "../printers/markdown.ts";
 
-/** Returns at most one line. A field that the file lacks is shown at its nearest ancestor, and at the object, whose path is empty. */
+/**
+ * Describes the field that flipped most often, in at most one line. A field that the file lacks is reported in the
+ * hover of its nearest ancestor in the file, and in the hover of the whole object, for which `hoveredPath` is empty.
+ */
 export function describeFlips(snapshot: Snapshot, hoveredPath: FieldPath): readonly string[] {
   const { object, kind, live } = snapshot;
   const [change, ...otherChanges] = listContestedChanges(live)

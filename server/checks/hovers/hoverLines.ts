@@ -41,7 +41,10 @@ import {
   type OwnerDescriptionContext,
 } from "./ownerLines.ts";
 
-/** What a hover depends on besides the snapshot, which stays cached as time passes and is shared by all its source files. */
+/**
+ * The inputs of a hover that cannot be part of the snapshot, because a snapshot is cached over time and shared by all
+ * source files of its object.
+ */
 export interface HoverRequest {
   readonly now: number;
   /** When the live object was last known to be current. */

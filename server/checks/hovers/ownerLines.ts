@@ -109,7 +109,10 @@ function formatManagedFieldsEntry(entry: ManagedFieldsEntry, subject: OwnerDescr
   return `${parts.join(" · ")}${lastWriteText}${atomicNote}`;
 }
 
-/** Undefined for an ordinary update, which is what most managers send. */
+/**
+ * Describes a server-side apply or a write to a subresource. Undefined for an ordinary update, which is what most
+ * managers send.
+ */
 function describeHowItWrote({ operation, subresource }: ManagedFieldsEntry): string | undefined {
   if (subresource === "") return operation === "Apply" ? "applies server-side" : undefined;
   return subresource === "scale" ? "scaled it" : escapeMarkdown(`writes its ${subresource}`);

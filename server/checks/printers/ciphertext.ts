@@ -2,7 +2,7 @@
 import { type FieldPath, fieldPath, isAtOrBelow } from "../../../shared/fieldpath/pathElement.ts";
 import type { Value } from "../../../shared/fieldpath/value.ts";
 
-/** Where SealedSecrets and their like hold nothing but ciphertext. */
+/** The fields that hold only ciphertext, in SealedSecrets and similar kinds. */
 const ciphertextPaths: readonly FieldPath[] = [fieldPath("spec", "encryptedData"), fieldPath("spec", "encryptedItems")];
 
 /**

@@ -23,7 +23,10 @@ export function findStoredSecretPath(kind: string, path: FieldPath): FieldPath |
   return kind === "Secret" && isAtOrBelow(path, fieldPath("stringData")) ? [field("data"), ...path.slice(1)] : undefined;
 }
 
-/** The manager of a Secret's `stringData` owns the `data` that the server stores for it. */
+/**
+ * Renames `stringData` to `data` in a Secret's managedFields entries. The server stores the values in `data`, but
+ * records their owner under the name that was sent.
+ */
 export function toStoredEntries(kind: string | undefined, entries: readonly ManagedFieldsEntry[]): readonly ManagedFieldsEntry[] {
   return kind === "Secret" ? entries.map((entry) => ({ ...entry, fields: renameStringDataToData(entry.fields) })) : entries;
 }

@@ -147,7 +147,10 @@ const ownerCommentLegend = "Each comment names the manager of its line and of ev
 
 const unownedComment = "not recorded";
 
-/** Such a value may be a leftover, but `check` cannot tell it from one that admission adds to every object, and so stays quiet. */
+/**
+ * Explains the comment on values without a manager. Such a value may be a leftover, but `check` does not report it,
+ * because it looks the same as a value that an admission webhook adds to every object.
+ */
 const unownedLegend: readonly string[] = [
   `"${unownedComment}" is a value without a manager: admission or the server added it, or its manager's entry was lost`,
   "No server-side apply removes such a value, but kubectl edit does",

@@ -97,7 +97,8 @@ function redact(
     });
     return isList(value) ? children : new Map([...value.keys()].map((key, index) => [key, children[index] ?? null]));
   }
-  // The base of a change has the variables too, and the text around them shows the edit.
+  // If the text has `${…}` variables both before and after the change, show it although its final value is unknown: the
+  // text around the variables shows what was edited.
   const hasVariables = [previousValue, value].every((text) => typeof text === "string" && text.includes("${"));
   if (isUnknown(path) && !(hasVariables && previousValue !== value)) return "(known after apply)";
   if (typeof value !== "string") return value;

@@ -1,6 +1,8 @@
 /**
- * Prints a finding's advice from its dispute's proposals: the recommended one alone, or else each choice with what it overwrites.
- * Invariant: "your change" is said only where there is one, and "writes it again" only with evidence.
+ * Prints a finding's advice from its dispute's proposals: the recommended one alone, or else each choice with what it
+ * overwrites.
+ * Invariant: the advice says "your change" only if the user changed the field, and says that a manager "writes it
+ * again" only with evidence.
  */
 
 import { equalValues } from "../../../shared/fieldpath/compare.ts";
@@ -32,23 +34,29 @@ import { describeOption, planCommands } from "./steps.ts";
 
 const droppedEditRemark = " (drops your edit)";
 
-/** What the place of the field, or a trial of the steps, adds to the wording. */
+/**
+ * Adapts the advice to where the field is set, such as a patch or a chart's values, and to the results of trying the
+ * proposals.
+ */
 export interface AdviceContext {
   /** Replaces "remove the line", where deleting a line does not remove the field. */
   readonly removal?: string | undefined;
   /** Replaces "copy it into the file". */
   readonly writing?: string | undefined;
-  /** The edit that leaves the field to its owner, as rendering has found it. */
+  /** Describes the edit that leaves the field to its owner, if rendering the overlay or chart has found one. */
   readonly leaving?: string | undefined;
   /** The intents that cannot be carried out, each with the reason, phrased to end a sentence. */
   readonly failures?: ReadonlyMap<Intent, string> | undefined;
-  /** The intents that work, but do too much besides to be recommended. */
+  /** The intents that work, but have too many side effects to be recommended. */
   readonly risky?: readonly Intent[] | undefined;
 }
 
 export interface AdvisedIntents {
   readonly recommended: Intent | undefined;
-  /** The recommended intent alone, or else the choices that are worth a sentence. `resolve` lists the others too. */
+  /**
+   * The recommended intent alone, or else the choices that the advice names. The `resolve` command also lists the other
+   * intents.
+   */
   readonly intents: readonly Intent[];
 }
 
@@ -91,7 +99,10 @@ export function adviseOnDispute(dispute: Dispute, context: AdviceContext = {}): 
 interface Speech extends AdviceContext {
   readonly dispute: Dispute;
   readonly isRecommended: boolean;
-  /** False for the wording that is used while force would do damage elsewhere, so that no flag invites pasting. */
+  /**
+   * False to write "force" in place of the actual flag. That wording is shown when forcing the apply would damage
+   * another field, so that there is no flag to paste.
+   */
   readonly namesForceOption?: boolean;
 }
 
@@ -103,16 +114,21 @@ function listChoices(dispute: Dispute, isAvailable: (intent: Intent) => boolean)
   const { kind, habit, field, authorship } = dispute;
   return orderIntents(dispute).filter((intent) => {
     if (kind === "extra") return isAvailable(intent);
-    // A person or a deployer does not keep a field up to date, and a value that a program keeps writing is out of date soon.
+    // Prefer copying the live value to leaving the field to a person or another deployer, who will not keep it up to
+    // date.
     if (intent === "leave" && ["hand", "former", "deployer"].includes(habit) && isAvailable("take-theirs")) return false;
-    // A chart that has no value to set a field has none to remove it either.
+    // Do not advise removing a field that was edited by hand even if copying it has failed: a chart that has no value
+    // to set the field has none to remove it either.
     const isRemoval = intent === "leave" && listProposals(dispute, intent)[0]?.leaving === "removal";
     if (isRemoval && habit === "hand" && listProposals(dispute, "take-theirs").length > 0) return false;
-    // Copying such a value is still the only way to keep this apply from overwriting it, if the file cannot give it up.
+    // Do not advise copying a scalar that its manager keeps rewriting, since the copy is soon out of date. The
+    // exception is an unedited field that the apply would silently overwrite, if `leave` is unavailable: copying is
+    // then the only protection.
     const isStopgap =
       habit === "rewrites" && !hasChildren(field.sent) && (kind !== "overwrite" || authorship.hasOwnEdit || isAvailable("leave"));
     if (intent === "take-theirs" && (isStopgap || isAvailable("merge"))) return false;
-    // A list that the user has merged already loses all of its edits if it is copied, not only the one in doubt.
+    // If the user has already merged the live changes into the file's list, copying the live list would undo all of the
+    // user's edits to it.
     const isMerged = authorship.hasOwnEdit && hasChildren(field.sent) && equalValues(authorship.merged ?? null, field.sent ?? null);
     return !(intent === "take-theirs" && kind === "overwrite" && isMerged) && isAvailable(intent);
   });
@@ -139,7 +155,7 @@ function nameOptions({ dispute, namesForceOption }: Speech, { options = [] }: Pr
   return options.map(nameOption).join(", once with ");
 }
 
-/** Undefined if the apply keeps the file's value without any step. */
+/** Words the `keep-mine` proposal. Undefined if the apply keeps the file's value without any step. */
 function describeKeepingMine(speech: Speech, proposal: Proposal): string | undefined {
   const { dispute } = speech;
   const { snapshot, kind, field, authorship, habit } = dispute;
@@ -156,7 +172,10 @@ function describeKeepingMine(speech: Speech, proposal: Proposal): string | undef
   return `${purpose}, apply once with ${optionText}${describeOverwrittenItems(dispute)}`;
 }
 
-/** The finding's detail has both values of a scalar. For a list, it does not tell what force does. */
+/**
+ * Says which items force would remove from or add to a list or map. Empty for a scalar, whose two values are already in
+ * the finding's detail.
+ */
 function describeOverwrittenItems({ snapshot, field, authorship }: Dispute): string {
   const changes = attributeCollectionChanges(snapshot, field);
   if (changes === undefined) return "";
@@ -174,7 +193,8 @@ function describeTakingTheirs({ dispute, writing, removal, isRecommended }: Spee
   const remark = authorship.hasOwnEdit && !isRecommended ? droppedEditRemark : "";
   if (leaving !== undefined) return `To leave the field unset, ${removal ?? "remove the line"}${remark}`;
   if (habit === "hand" && kind === "conflict" && !authorship.hasOwnEdit) return `To keep it, ${writing ?? "use the live value"}`;
-  // A deployer words its ignore rule as the way to keep the live value.
+  // The advice for an ignore rule already offers "to keep the live value", so copying the value needs different words
+  // next to it.
   const hasIgnoreRule = !isRecommended && habit !== "hand" && listProposals(dispute, "leave")[0]?.leaving === "ignore-rule";
   return `${hasIgnoreRule ? "To take this value once" : "To keep the live value"}, ${writing ?? (isFromChart(snapshot) ? "write it into your values or the template" : "copy it into the file")}${remark}`;
 }
@@ -204,7 +224,8 @@ function adviseLeaving({ dispute, isRecommended, removal, leaving }: Speech, pro
   if (isTightenedAfterInstall(snapshot, field)) return { advice: `To ${purpose}, have the chart render it on install only` };
   const instruction = removal ?? (hasChildren(sent) ? "remove it from the file" : "remove the line");
   const [command] = (proposal.liveChange && planCommands(snapshot, [proposal.liveChange])) ?? [];
-  // Drift is corrected from the last release, which an edit of the chart alone does not replace.
+  // Flux corrects a HelmRelease's drift from the last release, which an edit of the chart alone does not replace. So
+  // the advice also asks for a drift ignore rule.
   const ignoreDrift = snapshot.policy?.advice?.ignoreDrift;
   const conditions = [
     proposal.liveChange === undefined ? "" : `, but first ${lastAppliedRemovalInstruction}`,
@@ -234,7 +255,8 @@ function describeObstacles({ dispute, failures }: Speech, stated: readonly Inten
     return ["To keep the file's value, make this change with kubectl edit first: force would leave a field that it excludes"];
   if (advisePlatformOptOut(snapshot, field.managers) !== undefined) return [];
   const reconfiguration = `If ${ownerNames} writes it again, configure it to write your value, or to leave this field alone`;
-  // Each stated choice would drop the user's edit.
+  // Copying the value and leaving the field would both drop the user's edit, so also advise reconfiguring the
+  // controller.
   const dropsEdit = kind === "overwrite" && habit === "controller" && dispute.authorship.hasOwnEdit;
   if (stated.includes("leave")) return dropsEdit ? [reconfiguration] : [];
   if (kind === "overwrite" && isSecretData(snapshot, field.path)) return [`To keep it, first ${separateSecretInstruction}`];
@@ -261,7 +283,10 @@ function describeObstacles({ dispute, failures }: Speech, stated: readonly Inten
   return [`The file can't leave it to ${ownerNames}: configure ${ownerNames} to write your value, or to leave this field alone`];
 }
 
-/** A tool that was renamed conflicts with itself, and then needs none of the choices. */
+/**
+ * Advises applying under the former field manager name, if the conflict is only with the same tool's entry from before
+ * a rename.
+ */
 function mentionFormerName(dispute: Dispute): readonly string[] {
   const { applier } = dispute.snapshot;
   const name = findFormerManagerName(dispute);
@@ -269,7 +294,10 @@ function mentionFormerName(dispute: Dispute): readonly string[] {
   return [`This file was applied as ${name} before, and never as ${applier.manager}: apply it as ${name}, unless you mean to move it`];
 }
 
-/** The server's error then names the file's own manager among the others. */
+/**
+ * Mentions that an older entry of the file's own applier also owns the field, because the server's conflict error then
+ * lists that manager too.
+ */
 function mentionOwnOldEntry({ snapshot, kind, field, habit }: Dispute): readonly string[] {
   const isShared = kind === "conflict" && habit !== "former" && field.managers.some((owner) => isAppliersSecondaryEntry(snapshot, owner));
   return isShared ? ["An older managedFields entry of this file owns it too"] : [];

@@ -1,4 +1,7 @@
-/** Lists the consequences of a simulated apply, including those that only Helm's unread release could rule out. */
+/**
+ * Lists the consequences of a simulated apply. If Helm's last release was not read, includes as uncertain those that
+ * occur only if the chart's value has changed since that release.
+ */
 
 import { equalPaths } from "../../../shared/fieldpath/pathElement.ts";
 import { assumeChartValuesAreNew } from "../../../shared/ownership/fields/unpatchedFields.ts";

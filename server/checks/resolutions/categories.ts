@@ -52,7 +52,10 @@ const categoryRules: readonly CategoryRule[] = [
 
 type DataSubject = Pick<Snapshot, "object" | "dataKinds">;
 
-/** Whether the field is such a setting of a custom resource that holds data. Built-in kinds have `categoryRules`. */
+/**
+ * Whether the path has a key that `isSettingKey` accepts, in a custom resource that holds data, such as a database
+ * cluster. Built-in kinds are covered by `categoryRules`.
+ */
 function isDataSetting({ object, dataKinds }: DataSubject, path: FieldPath, isSettingKey: (key: string) => boolean): boolean {
   if (isBuiltInKind(object) || !path.some((step) => step.kind === "field" && isSettingKey(step.name))) return false;
   return !["none", "exempt"].includes(judgeDeletion(object.value, { dataKinds }).kind);
@@ -69,7 +72,10 @@ export function categorizeField(snapshot: DataSubject, path: FieldPath): Consequ
   return rule?.category ?? "value";
 }
 
-/** Whether changing a live value destroys what may have no other copy, or ends the protection of such a thing. */
+/**
+ * Whether a change destroys something that may have no other copy, such as a Secret's value, or removes a protection
+ * against deletion, such as a finalizer.
+ */
 export function destroysValue(snapshot: DataSubject, { path, after }: DifferingField): boolean {
   if (isSecretData(snapshot, path) || isDeletionProtection(path) || isDataSetting(snapshot, path, isRetentionKey)) return true;
   if (snapshot.object.kind === "PersistentVolume" && /^\.spec\.(?:claimRef|persistentVolumeReclaimPolicy)/.test(printPath(path)))

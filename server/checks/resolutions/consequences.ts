@@ -80,14 +80,17 @@ function withoutServerRecords(object: Value): Value {
   return withEntry(withEntry(asMap(object), "status", undefined), "metadata", metadata);
 }
 
-/** A built-in kind passes through its Go type, which respells quantities and omits empty values. */
+/**
+ * Whether a difference remains once the server has stored the object. Built-in kinds and all `metadata` pass through Go
+ * types, which normalize quantities and omit empty values.
+ */
 function isStored(snapshot: Snapshot, { path, before, after }: DifferingField): boolean {
   const isEmpty = (value: Value | undefined): boolean =>
     value === undefined || value === null || (isCollection(value) && !hasChildren(value));
-  // The server keeps that count itself, whatever an apply sends.
+  // The server maintains a DaemonSet's template generation itself, whatever an apply sends.
   if (equalPaths(path, templateGenerationPath)) return false;
   if (!isBuiltInKind(snapshot.object) && !isAtOrBelow(path, fieldPath("metadata"))) return true;
-  // A Secret's annotation is printed again when it is masked, so only its content can be compared.
+  // Masking a Secret serializes its last-applied annotation again, so compare the parsed JSON rather than the text.
   if (equalPaths(path, lastAppliedPath) && typeof before === "string" && typeof after === "string")
     return !equalValues(parseJson(before).value ?? before, parseJson(after).value ?? after);
   if (before === undefined || after === undefined) return !(isEmpty(before) && isEmpty(after));

@@ -1,4 +1,7 @@
-/** Words one difference between two versions of an object. An atomic list or map is told value by value, and a long text by its change. */
+/**
+ * Describes one difference between two versions of an object. For an atomic list or map it lists the inner changes, and
+ * for a long text it shows the part that differs.
+ */
 
 import { lastAppliedPath } from "../../../shared/apply/lastApplied.ts";
 import { equalValues } from "../../../shared/fieldpath/compare.ts";
@@ -15,7 +18,7 @@ import { maxPairedItems, pairItems } from "../../../shared/ownership/writes/thre
 /** Such as "changes replicas from 5 to 3", or "changes backends: removes canary; stable.weight from 90 to 100". */
 export function describeDifference({ path, before, after }: DifferingField): string {
   const name = nameField(path);
-  // The annotation holds a whole manifest.
+  // Never show the value of the last-applied annotation, which is a whole manifest.
   const showsValues = !equalPaths(path, lastAppliedPath);
   const describeValue = (value: Value | undefined): string =>
     showsValues && value !== undefined && !isCollection(value) && path.at(-1)?.kind === "field" ? ` (${formatShortValue(value, 40)})` : "";
@@ -30,7 +33,10 @@ export function describeDifference({ path, before, after }: DifferingField): str
 
 const maxInnerChanges = 6;
 
-/** The short name of a label of the pod template would read like that of the object's own. */
+/**
+ * Formats a field's short name. Prefixes "the template's" to a template's metadata, since a pod label would otherwise
+ * read like a label of the object itself.
+ */
 export function nameField(path: FieldPath): string {
   const isTemplateMetadata = path.some((step, index) => index > 0 && step.kind === "field" && step.name === "metadata");
   return `${isTemplateMetadata ? "the template's " : ""}${formatShortFieldPath(path)}`;

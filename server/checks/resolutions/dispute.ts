@@ -58,10 +58,13 @@ const disputeCodes: readonly string[] = [
   staysOutOfSync,
 ].map(({ code }) => code);
 
-/** The codes of refusals, which are another manager's doing only if the finding names one. */
+/**
+ * The codes of findings that the server refuses the object. Such a finding is a dispute only if it names another
+ * manager.
+ */
 const refusalCodes: readonly string[] = [invalidField.code, excludedField.code];
 
-/** Whether `findDispute` is worth asking. */
+/** A cheap test before `findDispute`: false if the finding cannot have a dispute. */
 export function mayBeDisputed({ code, managers = [] }: Pick<Finding, "code"> & Partial<Pick<Finding, "managers">>): boolean {
   return disputeCodes.includes(code) || (refusalCodes.includes(code) && managers.length > 0);
 }
@@ -79,7 +82,10 @@ export function findDisputeOfField(snapshot: Snapshot, path: FieldPath): Dispute
   return contested && findDispute(snapshot, { code: contested.taken ? takesOver.code : applyConflict.code, path });
 }
 
-/** A history can arrive while the snapshot stays the same, so both are keys. */
+/**
+ * Caches disputes by snapshot and by Git history, because the history is read in the background and can arrive for an
+ * existing snapshot.
+ */
 const getDisputeCache = memoize((_: Snapshot) => new Map<CommitHistory | undefined, Map<string, readonly (Dispute | undefined)[]>>());
 
 function buildDispute(snapshot: Snapshot, code: string, path: FieldPath): Dispute | undefined {
@@ -118,7 +124,10 @@ function listLeftoversOfFinding(snapshot: Snapshot, code: string, path: FieldPat
   return groups.find(([first]) => equalPaths(first.path, path)) ?? [];
 }
 
-/** A field that changes without a conflict of the merge, such as a Secret's key that the file sets through `stringData`. */
+/**
+ * Builds the `FieldConflict` for a field that the merge reports no conflict on, such as a Secret's key that the file
+ * sets through `stringData`.
+ */
 function readField(snapshot: Snapshot, path: FieldPath): FieldConflict {
   const { object, live, kind } = snapshot;
   const entries = live.state === "live" ? live.live.managedFields : [];
@@ -133,7 +142,8 @@ function readField(snapshot: Snapshot, path: FieldPath): FieldConflict {
 
 function findWriterHabit(snapshot: Snapshot, field: FieldConflict, authorship: Authorship): WriterHabit {
   const { path, managers } = field;
-  // A value that was filled in by hand has no injector behind it.
+  // Injectors rewrite their values and controllers rewrite `status`. A field such as `caBundle` that was filled in by
+  // hand has no injector to do so.
   if ((isInjectedValue(snapshot, field) && !isManualEdit(snapshot, managers)) || isAtOrBelow(path, fieldPath("status"))) return "rewrites";
   if (managers.length === 0) return "unknown";
   if (managers.every((owner) => isRetirable(snapshot, owner))) return "former";
@@ -146,13 +156,19 @@ function findWriterHabit(snapshot: Snapshot, field: FieldConflict, authorship: A
   return managers.some((owner) => classifyManager(snapshot, owner).revertsChanges === "yes") ? "rewrites" : "controller";
 }
 
-/** Whether the file only reserves a field for a running program: a part of a lock, or an empty text that was filled in. */
+/**
+ * Whether the file's value is only a placeholder for a running program to fill in: a field of a Lease's spec, or an
+ * empty string whose live value is not empty.
+ */
 export function isRuntimePlaceholder({ object }: Snapshot, { path, live, sent }: FieldConflict): boolean {
   if (object.kind === "Lease") return isAtOrBelow(path, fieldPath("spec"));
   return sent === "" && isTruthy(live);
 }
 
-/** Whether `value` has all that the file's list or map has, in its order, with further items or fields. */
+/**
+ * Whether `value` contains everything in `sent`, with list items in the same order. It may have further items and
+ * fields.
+ */
 export function onlyAddsTo(sent: Value | undefined, value: Value | undefined): boolean {
   if (isMap(sent) && isMap(value)) return [...sent].every(([key, child]) => onlyAddsTo(child, value.get(key)));
   if (!isList(sent) || !isList(value)) return sent !== undefined && value !== undefined && equalValues(sent, value);

@@ -16,7 +16,7 @@ import { adviseRetirement } from "../rules/retirement/retirementText.ts";
 import type { Dispute, Proposal } from "./model.ts";
 import { planCommands } from "./steps.ts";
 
-/** `proposals` are the recommended one, or else all choices. */
+/** Words the advice for an `extra` dispute. `proposals` holds the recommended proposal alone, or else all choices. */
 export function adviseOnExtraFields(dispute: Dispute, proposals: readonly Proposal[]): Advice {
   const { snapshot, field, leftovers, habit } = dispute;
   const pronoun = pluralize(leftovers.length, "it", "them");
@@ -51,7 +51,10 @@ function describeWithheldFields({ snapshot, leftovers }: Dispute, retirement: Re
   });
 }
 
-/** Helm compares a rollback with the failed revision, but only until the next upgrade. */
+/**
+ * Advises `helm rollback` for fields that a failed upgrade left behind. A rollback is computed against the failed
+ * revision and so removes them, but only if it runs before the next upgrade.
+ */
 function adviseRollback({ snapshot, leftovers: [leftover] }: Dispute): readonly string[] {
   const { failedRevision } = snapshot;
   if (failedRevision === undefined || leftover === undefined || !isInCurrentEntry(snapshot, leftover)) return [];

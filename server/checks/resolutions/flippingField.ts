@@ -1,4 +1,7 @@
-/** Finds the field of a manifest that another program was seen to take again and again, whoever holds it at the moment. */
+/**
+ * Finds a field of a manifest whose ownership was seen to flip repeatedly to another program, whichever manager owns it
+ * now.
+ */
 import { equalPaths, type FieldPath } from "../../../shared/fieldpath/pathElement.ts";
 import { emptySet } from "../../../shared/fieldpath/set.ts";
 import { hasChildren } from "../../../shared/fieldpath/value.ts";
@@ -8,7 +11,10 @@ import { classifyManager } from "../../../shared/ownership/roles.ts";
 import { getUpToDateLiveObject, type Snapshot } from "../../../shared/ownership/snapshot.ts";
 import { valueAtPath } from "../../../shared/typed/atPath.ts";
 
-/** Undefined if the field cannot be left to the others: a person may not write it again, and a new cluster would lack a list's items. */
+/**
+ * Undefined if the field cannot be left to the other managers: if they are all people, who may not write it again, or
+ * if it is a list or map, whose items a new cluster would lack.
+ */
 export function findFlippingField(snapshot: Snapshot, path: FieldPath): FieldConflict | undefined {
   const { object, kind, live } = snapshot;
   const managers = (listContestedChanges(live).find((change) => equalPaths(change.path, path))?.between ?? [])

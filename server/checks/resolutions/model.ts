@@ -62,8 +62,14 @@ export type ApplyOption =
   | { readonly kind: "server-side" }
   | { readonly kind: "field-manager"; readonly manager: string };
 
-/** `contested`: after the other manager's next write, the apply conflicts with it or overwrites it again. */
+/**
+ * Whether a resolution lasts. `contested`: after the other manager's next write, the apply conflicts with it or
+ * overwrites it again. `contestedIfRewritten`: the same, but the other manager is not known to write again.
+ */
 export type NextApply = "holds" | "contestedIfRewritten" | "contested";
 
-/** What becomes of a later edit of the same field. A conflict and an ignored edit are both reported. */
+/**
+ * What happens when the user later edits the same field in the file. `arrives`: the edit reaches the cluster.
+ * `conflicts` and `ignored` each cause a finding. `notInFile`: the file no longer has the field.
+ */
 export type LaterEdit = "arrives" | "conflicts" | "ignored" | "notInFile";

@@ -16,13 +16,19 @@ import { orderIntents } from "./recommendation.ts";
 
 const maxValueLength = 14;
 
-/** The namespace is the live object's, since a manifest may leave it to its deployer. */
+/**
+ * Builds a dispute's id. It uses the live object's namespace, since a manifest may omit its own and leave that to the
+ * deployer.
+ */
 export function identifyDispute({ snapshot: { object, live }, field }: Dispute): string {
   const namespace = stringAt(getUpToDateLiveObject(live), "metadata", "namespace") ?? "";
   return `${object.kind}/${namespace}/${object.name}:${printPath(field.path)}`;
 }
 
-/** Undefined against a simulated base, whose managedFields are not those of any cluster. */
+/**
+ * Lists a dispute's offers, the recommended one first. Undefined if the live object is simulated from a base revision,
+ * since no cluster has its managedFields.
+ */
 export function describeContestedField(
   dispute: Dispute,
   recommended: Intent | undefined,
@@ -69,7 +75,10 @@ function describeStep(dispute: Dispute, proposal: Proposal, name: string, isReco
   return values === undefined ? `copy the live ${name}` : `set ${name} to ${values.live}${describeDuration(dispute)}`;
 }
 
-/** The title of a list or map shows no values, so it also warns of an edit that is committed already. */
+/**
+ * Whether the user changed a list or map, even in an earlier commit. A title shows no values for these, so it must say
+ * that the edit would be dropped.
+ */
 function hasChangedItems({ snapshot, field }: Dispute): boolean {
   return isCollection(field.sent) && hasOwnChange(snapshot, field);
 }
@@ -84,7 +93,10 @@ function describeKeepingMine(dispute: Dispute, { options = [] }: Proposal, name:
   return `${values === undefined ? `overwrite the live ${name}` : `overwrite ${name} with ${values.sent}`}${describeDuration(dispute)}`;
 }
 
-/** A value does not last against a manager that keeps writing the field. */
+/**
+ * Returns ", for now" if the other manager keeps rewriting the field, since neither a copied nor a forced value then
+ * lasts.
+ */
 function describeDuration({ habit }: Dispute): string {
   return habit === "rewrites" ? ", for now" : "";
 }

@@ -95,23 +95,30 @@ export function findForceObstacle({ snapshot, kind, field }: Dispute): "invalid"
   return findExclusiveFieldPairs(snapshot).some(({ path }) => isAtOrBelow(path, field.path)) ? "excluded" : undefined;
 }
 
-/** The name under which a known tool applied this same file, if the applier, whose unknown name may be that tool's new one, never has. */
+/**
+ * Detects a tool whose field manager was renamed, and returns the old name. That is the case if the conflict is with a
+ * known release tool that applied this same file, and the applier has an unknown name and has never applied the object.
+ */
 export function findFormerManagerName({ snapshot, kind, field }: Dispute): string | undefined {
   const { applier, live } = snapshot;
   if (kind !== "conflict") return undefined;
   const [owner, otherOwner] = field.managers;
   if (owner === undefined || otherOwner !== undefined || owner.operation !== "Apply" || live.state !== "live") return undefined;
-  // That deployer sent its own rendering, and taking its name would not make a chart's objects part of its state.
+  // Rendered objects are excluded: the other tool applied its own rendering, and using its manager name would not add
+  // this chart's objects to that tool's state.
   if (getTypicalKind(owner) !== "release" || snapshot.rendered !== undefined) return undefined;
   if (!applier.decided || getTypicalKind({ ...owner, manager: applier.manager }) !== "program") return undefined;
   if (live.live.managedFields.some((entry) => isApplyEntryOf(applier.manager, entry))) return undefined;
-  // Under that name, the apply would delete whatever else the tool applied.
+  // Applying under the old name deletes every field that the tool applied and this file lacks, so there must be none.
   const renamed = withApplyOptions(snapshot, [{ kind: "field-manager", manager: owner.manager }]);
   const isSameFile = hasDeployedManifest(snapshot, owner) && !isPartialManifest(renamed) && findDroppedFields(renamed).removed.length === 0;
   return isSameFile ? owner.manager : undefined;
 }
 
-/** A server-side apply tells list items apart by all their keys. It may meet the old client-side entry, which takes force once. */
+/**
+ * Proposes server-side apply, which identifies list items by all their merge keys and so loses none. Adds force if the
+ * first such apply would conflict, as it can with the old client-side entry.
+ */
 function proposeServerSideApply({ snapshot }: Dispute): readonly Steps[] {
   const serverSide: ApplyOption = { kind: "server-side" };
   const needsForce = predict(withApplyOptions(snapshot, [serverSide])).conflicts.length > 0;
@@ -132,19 +139,22 @@ function proposeMerge(dispute: Dispute): readonly Steps[] {
   const { merged } = authorship;
   if (merged === undefined || live === undefined || sent === undefined) return [];
   if (snapshot.object.hasMaskedValues || isFilledByClusterIfOmitted(snapshot, path, managers)) return [];
-  // A merge that only spells out the server's defaults takes nothing from anyone.
+  // Skip a merge that equals the live value, or the file's value plus the server's defaults: it combines nothing.
   if (isStoredAs(snapshot, path, sent, merged) || equalValues(merged, live)) return [];
   const writes = [{ path, value: merged }];
   return [kind === "conflict" ? { writes, options: [force] } : { writes }];
 }
 
-/** A client-side apply deletes what it sent before, even if another manager owns it now, and so does Helm 3. */
+/**
+ * Proposes how to stop setting the field. Removing it from the file is not always enough: a client-side apply and Helm
+ * 3 delete a field that they sent before, even if another manager owns it now.
+ */
 function proposeLeaving({ snapshot, field, habit }: Dispute): readonly Steps[] {
   const { applier, policy } = snapshot;
   const { path, managers, live } = field;
   if (live === undefined || !applier.decided) return [];
-  // A restore's entry holds the field, but nothing behind it keeps the field up to date.
-  // The same goes for an old entry of this very file.
+  // Nobody would keep the field up to date if its owners are only anonymous entries, such as that of a restore, or old
+  // entries of this file's own applier.
   if (managers.every((owner) => isAnonymous(snapshot, owner) || getManagerRole(snapshot, owner) === "own")) return [];
   const isFilledIn = isFilledByClusterIfOmitted(snapshot, path, managers) || isAtOrBelow(path, fieldPath("status"));
   const isRemovable = isFilledIn || (!hasItemsToKeep(snapshot, path) && !isNeededForCreation(snapshot, path));
@@ -153,7 +163,8 @@ function proposeLeaving({ snapshot, field, habit }: Dispute): readonly Steps[] {
   if (!isRemovable) return [];
   if (applier.with === "client-side" && policy === undefined)
     return [{ leaving: "removal", liveChange: { kind: "forget", paths: [path] } }];
-  // A caBundle under an unlisted name may have been patched in once, and then nothing would restore it.
+  // A manager that counts as an injector only because it wrote a `caBundle` may have been a one-off patch. Nothing
+  // would then restore the value after a reset.
   const mayHaveWrittenOnce = managers
     .map((owner) => classifyManager(snapshot, owner))
     .some(({ kind, evidence }) => kind === "injector" && evidence !== undefined);
@@ -163,7 +174,7 @@ function proposeLeaving({ snapshot, field, habit }: Dispute): readonly Steps[] {
 
 function keepsLiveValueWithout(snapshot: Snapshot, field: FieldConflict): boolean {
   const writtenPath = toWrittenPath(snapshot, field.path);
-  // One prediction answers for all contested fields of the object.
+  // `keepsLiveValueIfOmitted` is faster here, since it shares one prediction among all contested fields of the object.
   if (findContestedField(snapshot, writtenPath) !== undefined) return keepsLiveValueIfOmitted(snapshot, field);
   return keepsLiveValue(withoutManifestFields(snapshot, [writtenPath]), field.path);
 }
@@ -183,7 +194,10 @@ function proposeLiveRemoval({ snapshot, leftovers }: Dispute): readonly Steps[] 
   return planLiveRemoval(snapshot, leftovers) === undefined ? [] : [{ liveChange: { kind: "remove", leftovers } }];
 }
 
-/** A written default undoes an edit by hand now, and after each repetition. An apply without force would conflict on it instead. */
+/**
+ * Proposes writing a field's default into the file, which undoes an edit by hand now and each time that it is repeated.
+ * Undefined for a server-side apply without force, which would conflict on the field instead.
+ */
 function findDefaultToWrite({ snapshot, leftovers, habit, field: { path } }: Dispute): FieldValueWrite | undefined {
   const { applier } = snapshot;
   if (habit !== "hand" || leftovers.length > 1 || path.at(-1)?.kind !== "field") return undefined;

@@ -38,7 +38,7 @@ function listDecidedIntents(dispute: Dispute): readonly Intent[] {
   if (kind === "changed-key") return [];
   if (kind === "extra" || kind === "excluded") return hasStoppedDeploying(dispute) ? ["take-over"] : [];
   if (findForceObstacle(dispute) !== undefined || advisePlatformOptOut(snapshot, field.managers) !== undefined) return [];
-  // Only the user knows whether the new name is meant as a move.
+  // Only the user knows whether the new field manager name is a mistake or a deliberate move to another tool.
   if (findFormerManagerName(dispute) !== undefined) return [];
   if (isSameValue(dispute)) return habit === "rewrites" && !hasChildren(field.sent) ? ["leave", "take-theirs"] : ["take-theirs"];
   switch (authorship.changedBy) {
@@ -50,19 +50,24 @@ function listDecidedIntents(dispute: Dispute): readonly Intent[] {
     case "them":
       return listIntentsForTheirChange(dispute);
     case "both-apart":
-      // The file may have their change already, or the cluster the user's.
+      // Without a merge proposal, one side already has both changes: the live value if it equals the merge, and
+      // otherwise the file.
       if (listProposals(dispute, "merge").length > 0) return ["merge"];
       return [equalValues(authorship.merged ?? null, field.live ?? null) ? "take-theirs" : "keep-mine"];
     case "both-same":
       return [];
     case "unknown":
       if (hasStoppedDeploying(dispute)) return ["take-over", "keep-mine"];
-      // No value of the file would last, so only an edit of the user's leaves a doubt.
+      // A manager that rewrites the field would replace any value in the file, so recommend leaving it, unless that
+      // drops an edit or list items of the user's.
       return habit === "rewrites" && !mayDropOwnEdit(dispute) && !holdsOwnItems(dispute) ? ["leave"] : [];
   }
 }
 
-/** An edit that is committed may still be unapplied. That matters unless an autoscaler or injector is certain to replace it. */
+/**
+ * Whether leaving the field may drop an edit of the user's. That includes a committed edit that may not be applied yet,
+ * unless an autoscaler or injector would replace it anyway.
+ */
 function mayDropOwnEdit({ snapshot, field, authorship }: Dispute): boolean {
   if (authorship.hasOwnEdit) return true;
   return !includesAutoscaler(snapshot, field.managers) && !isInjectedValue(snapshot, field) && mayHaveUnappliedEdit(snapshot, field.path);
@@ -76,7 +81,7 @@ function listIntentsForTheirChange(dispute: Dispute): readonly Intent[] {
   return habit === "unknown" ? [] : ["leave", "take-theirs"];
 }
 
-/** All intents, in the order in which a choice states them. */
+/** The intents in the order in which the advice and the menus list them. */
 export function orderIntents(dispute: Dispute): readonly Intent[] {
   const { kind, authorship, habit } = dispute;
   if (kind === "extra")
@@ -108,7 +113,10 @@ export function isSpecificToLiveObject({ snapshot, field }: Dispute): boolean {
   );
 }
 
-/** Whether the former managers are the past of this manifest: no unit of theirs is installed, and none wrote after this deployer. */
+/**
+ * Whether the former deployers have stopped deploying this object: none of their units is installed, and none of them
+ * wrote after the current applier's last write.
+ */
 function hasStoppedDeploying({ snapshot, field: { managers }, habit }: Dispute): boolean {
   const { live, applier, otherUnits = [] } = snapshot;
   if (habit !== "former" || live.state !== "live" || !applier.decided) return false;
@@ -118,9 +126,10 @@ function hasStoppedDeploying({ snapshot, field: { managers }, habit }: Dispute):
     if (role === "own") return true;
     const isInstalled = otherUnits.some((unit) => unit.presence !== "unknown" && unit.managers.includes(owner.manager));
     const wroteLater = lastOwnWrite !== undefined && owner.time !== undefined && owner.time > lastOwnWrite;
-    // A reconciler may be running although none of its units was read, unless it has let an apply of ours stand.
+    // Flux or Argo CD may still be running although none of its units was read. Only an apply by the current applier
+    // that it has not overwritten shows that it has stopped.
     const mayReconcile = kind === "deployer" && lastOwnWrite === undefined;
-    // An anonymous entry may hold anybody's edit.
+    // An anonymous entry (kind `nobody`) may hold anyone's edit, so it does not count as a deployer that has stopped.
     return !isGuess && !isInstalled && !wroteLater && !mayReconcile && kind !== "nobody";
   });
 }

@@ -1,6 +1,6 @@
 /**
- * Plays a resolution: the apply after its steps, the other manager's next write, a second apply, a later edit of the field, and a creation
- * on an empty cluster. The parts after the first apply are played only when they are read.
+ * Simulates a resolution: the apply after its steps, the other manager's next write, a second apply, a later edit of
+ * the field, and a creation on an empty cluster. `nextApply` and `laterEdit` are computed lazily.
  */
 
 import { predictUpdate } from "../../../shared/apply/predictUpdate.ts";
@@ -37,7 +37,7 @@ export interface Outcome {
   readonly laterEdit: LaterEdit;
 }
 
-/** Why a proposal is no resolution, phrased to end a sentence. */
+/** Why a proposal failed the simulation, phrased to end a sentence. */
 export interface SimulationFailure {
   readonly failure: string;
 }
@@ -64,8 +64,8 @@ export function simulateResolution(dispute: Dispute, proposal: Proposal, prepare
 }
 
 /**
- * The user resolves the other conflicts separately, so they get their live values here. So does a placeholder in a number's place, which
- * would leave the whole apply undecided. Memoized.
+ * Writes the live values of the remaining conflicts into the manifest, since the user resolves those separately. Does
+ * the same for a placeholder in a numeric field, which would make the whole prediction undecided. Memoized.
  */
 export const setConflictsAside: (snapshot: Snapshot) => Snapshot = memoize((snapshot) =>
   withLiveValues(snapshot, [
@@ -74,7 +74,7 @@ export const setConflictsAside: (snapshot: Snapshot) => Snapshot = memoize((snap
   ]),
 );
 
-/** An item cannot do without its merge key, so it stands for it. */
+/** Widens the path of a merge key to its list item, since the key cannot be removed or replaced on its own. */
 function widenToKeyedItem(path: FieldPath): FieldPath {
   return endsInMergeKey(path) ? path.slice(0, -1) : path;
 }
@@ -91,7 +91,10 @@ export function withLiveValues(snapshot: Snapshot, paths: readonly FieldPath[]):
   return { ...snapshot, object: { ...object, value } };
 }
 
-/** A field that the server refused before the steps has a finding of its own, and does not hide what they do. Memoized. */
+/**
+ * Predicts the object after the apply, leaving out fields that the server refuses. Such a field has its own finding,
+ * and would otherwise hide the effect of the resolution. Memoized.
+ */
 export const predictResolvedState: (snapshot: Snapshot) => ObjectState | undefined = memoize((snapshot) =>
   predictSettledState((predict(snapshot).verdict === "refused" && dropRefusedFields(snapshot)) || snapshot),
 );
@@ -108,7 +111,8 @@ function reachesIntent({ kind, field, leftovers }: Dispute, proposal: Proposal, 
   if (kind === "excluded") return !findExclusiveFieldPairs(applied).some(({ path }) => equalPaths(path, field.path));
   if (kind === "extra") return leftovers.some(({ path, live }) => !hasValue(path, live));
   if (kind === "lost-item" || kind === "changed-key") return valueAtPath(objectAfter, field.path, applied.kind.type) !== undefined;
-  // A fight leaves the file's value in place half of the time, and the server stores a zero value as nothing.
+  // Success if the other manager's value is replaced. Also if the live value is the file's already, as happens with a
+  // flipping field, or is a zero value, which the server may not store at all.
   return !hasValue(field.path, field.live) || !isTruthy(field.live) || hasValue(field.path, readSentValue(applied, field.path));
 }
 
@@ -116,7 +120,10 @@ function readSentValue({ object, kind }: Snapshot, path: FieldPath): Value | und
   return valueAtPath(mergeStringDataIntoData(object.value), path, kind.type);
 }
 
-/** The snapshot of the apply after this one. Force is given once, and the other options stay. */
+/**
+ * Builds the snapshot for the apply that follows the resolution's. That apply drops the one-time force, and keeps the
+ * other options.
+ */
 function toNextSnapshot({ snapshot }: Dispute, applied: Snapshot, state: ObjectState): Snapshot {
   const { applier, object } = applied;
   const wasForced = snapshot.applier.decided && snapshot.applier.force === true;
@@ -142,7 +149,8 @@ function isContestedAfterRewrite(dispute: Dispute, applied: Snapshot, state: Obj
   const [writer] = managers;
   const keys = toKeyPath(state.object, path, type);
   if (writer === undefined || readSentValue(applied, path) === undefined) return false;
-  // The server stores no zero value, so the other manager's next write differs in any case.
+  // The file sends the field but the server did not store it, so it is a zero value. Any value that the other manager
+  // writes differs from that.
   if (keys === undefined) return true;
   const storedValue = valueAtKeyPath(state.object, keys) ?? null;
   const nextValue = predictNextValue(dispute, storedValue);
@@ -156,8 +164,9 @@ function isContestedAfterRewrite(dispute: Dispute, applied: Snapshot, state: Obj
 }
 
 /**
- * A manager that only adds to a list has nothing to write while its additions are there, unless it applies its own version of the whole
- * list. Any other restores its value, or moves on.
+ * Predicts the value that the other manager writes next. One that only adds items to a list writes nothing while they
+ * are present, unless it applies the whole list server-side. Any other manager restores its value, or writes a new one
+ * if its value is still in place.
  */
 function predictNextValue(
   { field: { live = null, sent, managers }, authorship: { merged, changedBy } }: Dispute,
@@ -176,7 +185,8 @@ function playLaterEdit(dispute: Dispute, applied: Snapshot, state: ObjectState):
   const { object, kind } = next;
   const keys = toKeyPath(object.value, toWrittenPath(next, path), kind.type);
   if (keys === undefined) return "notInFile";
-  // Changing an item's keys would make it another item. An edit of any other field conflicts if another manager shares it.
+  // A whole list item cannot be varied, since other keys would make it another item. Assume that an edit inside it
+  // conflicts if another manager owns any part of it.
   if (path.at(-1)?.kind !== "field") return isSharedUnderUnforcedApply(next, path) ? "conflicts" : "arrives";
   const value = withValueAtKeyPath(object.value, keys, varyValue(valueAtKeyPath(object.value, keys) ?? null));
   const edited = { ...next, object: { ...object, value } };

@@ -33,7 +33,8 @@ export function withCommands(edited: Snapshot, commands: readonly AdvisedCommand
   for (const { effect } of commands) {
     const after = isLiveObjectEffect(effect) ? simulateCommand(snapshot, effect) : undefined;
     if (after === undefined) return undefined;
-    // After a take-over the applier's entry has more than the file, which would suggest a partial file.
+    // After a take-over, the applier's entry owns more fields than the file has. Keep that from being read as a sign
+    // that the file is partial.
     snapshot = after.applier.decided && !isPartialManifest(edited) ? { ...after, applier: { ...after.applier, partial: false } } : after;
   }
   return snapshot;
@@ -59,7 +60,10 @@ export interface OptionText {
   readonly isPermanent: boolean;
 }
 
-/** `options` are all those of the apply, since the way to force depends on the others. */
+/**
+ * Words one option of the apply. `options` are all options of that apply, since the way to force depends on whether it
+ * is server-side.
+ */
 export function describeOption(snapshot: Snapshot, option: ApplyOption, options: readonly ApplyOption[]): OptionText {
   const toOptionText = (text: string): OptionText => ({
     text,

@@ -130,7 +130,10 @@ function runRules(snapshot: Snapshot, rulesToRun: readonly Rule[] = specificRule
   return findingsByField;
 }
 
-/** A finding about another manager's field takes its advice from its resolutions, unless its rule knows a cure outside of them. */
+/**
+ * Makes a finding about another manager's field take its advice from the dispute's resolutions, unless its rule gives
+ * advice of its own.
+ */
 function withDisputeAdvice(snapshot: Snapshot, code: string, { yieldsToResolutions, ...finding }: RuleFinding): RuleFinding {
   if (!mayBeDisputed({ code, managers: finding.managers ?? [] })) return finding;
   const hasOwnAdvice = (finding.advice !== undefined && !yieldsToResolutions) || !mayBeDisputed({ code });
@@ -144,12 +147,15 @@ function withDisputeAdvice(snapshot: Snapshot, code: string, { yieldsToResolutio
   };
 }
 
-/** While the deployer starts nothing, a finding is about a later apply, and nothing fails now. */
+/**
+ * Marks a finding as deferred, and lowers an error to a warning, if the deployer is suspended or has no upgrade to run.
+ * Nothing fails until it applies again.
+ */
 function deferIfPaused(snapshot: Snapshot, finding: UnadvisedDraft): UnadvisedDraft {
   const { policy, levels } = snapshot;
   if (policy?.pauseReason === undefined || policy.pauseReason === "manual sync") return finding;
   const isError = finding.severity === "error";
-  // Drift correction writes without an upgrade.
+  // Flux detects and corrects drift even without an upgrade, so findings about that are not deferred.
   if (isError ? failsDriftCheck(snapshot) : hasCorrectedDrift(snapshot)) return finding;
   return { ...finding, isDeferred: true, ...(isError && !(finding.code in levels) && { severity: "warning" }) };
 }
@@ -188,7 +194,10 @@ export function createFindingUnlessSuppressed(
   return draft && toFinding(draft);
 }
 
-/** Every finding passes through here, so no command reaches the user without its simulation. */
+/**
+ * Composes a finding's message, and withholds its command if simulation shows harm. Every finding passes through here,
+ * so no command reaches the user unsimulated.
+ */
 function toFinding(draft: Draft, snapshot?: Snapshot): Finding {
   const safeDraft = withoutHarmfulCommand(draft, snapshot);
   return { ...safeDraft, message: composeFindingMessage(safeDraft) };

@@ -16,7 +16,10 @@ interface MissingField {
 
 const maxRelatedPlaces = 10;
 
-/** The finding stands where the first field is missing. The other such places are its related locations. */
+/**
+ * Places the finding where the first field is missing. The places of the other missing fields become its related
+ * locations.
+ */
 export function locateMissingFields(
   snapshot: Snapshot,
   fields: NonEmptyArray<MissingField>,
@@ -45,7 +48,10 @@ export function describeStaying(
     : { verdict: "keeps", detail: `delete ${subject}${reason}` };
 }
 
-/** Leaves out the fields of each place at which the user ignores the rule, so that one ignore does not hide the other places. */
+/**
+ * Drops the missing fields for which the user has suppressed the rule. Each place in the file is tested separately, so
+ * that one ignore comment does not hide the fields that are missing elsewhere.
+ */
 export function selectUnsuppressed<T extends MissingField>(snapshot: Snapshot, code: string, fields: readonly T[]): readonly T[] {
   const config = { ignores: snapshot.ignores, text: snapshot.document.text };
   return groupByExistingAncestor(snapshot, fields).flatMap((group) => {

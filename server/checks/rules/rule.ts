@@ -27,11 +27,20 @@ export interface RuleFinding
     Partial<Pick<Finding, "managers" | "certainty" | "causePath" | "fields">> {
   /** Overrides the rule's default severity. */
   readonly severity?: Severity;
-  /** Computes advice that takes simulations of its own. It is not called where a fix or a command is only tried out. */
+  /**
+   * Computes advice lazily, because it needs simulations. It is not called while a fix or a command is itself being
+   * simulated.
+   */
   readonly advise?: () => Advice & Pick<FindingStatement, "forceDamage">;
-  /** The advice holds only if no other manager is involved. Otherwise the resolutions give it. */
+  /**
+   * Use this finding's `advice` only if the field has no dispute with another manager. Otherwise the dispute's
+   * resolutions replace it.
+   */
   readonly yieldsToResolutions?: true;
-  /** The finding is about an unknown input itself, so its dependence on that input makes it no less certain. */
+  /**
+   * The finding reports an unknown input itself, such as a random value, so it is not softened for depending on that
+   * input.
+   */
   readonly isAboutUnknownInput?: true;
   /** A clause that is added to the field's other warning, if it has one: "Application shop will stay OutOfSync". */
   readonly consequence?: string;

@@ -16,7 +16,7 @@ import { unusedFile } from "./deployment/unusedFile.ts";
 import { unusedValue } from "./deployment/unusedValue.ts";
 import type { UnitRule } from "./rule.ts";
 
-/** The rules about a whole unit. `units/unitFindings.ts` holds the checks that report them. */
+/** The rules about a whole unit. `server/unit/builds/unitFindings.ts` lists the checks that report them. */
 export const unitRules: readonly UnitRule[] = [
   buildFails,
   deferredApply,

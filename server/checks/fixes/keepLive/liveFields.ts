@@ -1,6 +1,7 @@
 /**
  * Chooses the live values that `fix --keep-live` writes back, and says why others are left out.
- * Invariants: no value of a Secret is chosen; a controller's value is pinned, or the user's edit undone, only for a field that is named itself.
+ * Invariants: no value of a Secret is chosen. A controller's value is pinned, or the user's edit undone, only if the
+ * user passed the path of that field or of a field inside it.
  */
 
 import { lastAppliedAnnotation } from "../../../../shared/apply/lastApplied.ts";
@@ -35,7 +36,7 @@ export interface LiveField {
   readonly sent: Value | undefined;
   /** Its owners, apart from the file's applier. */
   readonly managers: readonly ManagedFieldsEntry[];
-  /** Set if a controller will move the value again. */
+  /** Whether a controller owns the field, and so will change the value again. */
   readonly isMoving: boolean;
 }
 
@@ -43,7 +44,10 @@ export interface LiveField {
 export interface OmittedField {
   readonly path: FieldPath;
   readonly reason: string;
-  /** False for a field that is only mentioned, since it is not known to be one that the user wants kept. */
+  /**
+   * Whether the user asked to keep the field, by its path or as an edit by hand. If false, the field is listed only for
+   * information.
+   */
   readonly isWanted: boolean;
 }
 
@@ -54,7 +58,10 @@ export interface LiveFieldSelection {
   readonly matchedTexts: readonly string[];
 }
 
-/** Without `pathTexts`, the user asks for every edit by hand. */
+/**
+ * Selects the live fields at the paths in `pathTexts`. If there are no paths, selects every field that was edited by
+ * hand.
+ */
 export function selectLiveFields(snapshot: Snapshot, pathTexts: readonly string[]): LiveFieldSelection {
   const { object, kind, live, applier } = snapshot;
   const manifest = mergeStringDataIntoData(object.value);
@@ -83,7 +90,8 @@ export function selectLiveFields(snapshot: Snapshot, pathTexts: readonly string[
     const parts = narrowAddition(snapshot, { path: edit.path, before: edit.sent, after: edit.live }, namedPaths);
     return parts.flatMap((part) => toLiveField(snapshot, live.live, part));
   });
-  // An addition that holds an edit by hand may also hold what a controller has added.
+  // A map that the manifest lacks may hold both an edit by hand and a controller's keys. Take the whole map only if the
+  // user named it, and otherwise only the edit by hand.
   const remainingFields = otherFields.filter((field) =>
     isNamed(field)
       ? !editedFields.some(({ path }) => isAtOrBelow(field.path, path))
@@ -120,7 +128,10 @@ export function selectLiveFields(snapshot: Snapshot, pathTexts: readonly string[
   return { chosen, omitted, matchedTexts };
 }
 
-/** The live value, or the merge if the user has changed another part of it. Undefined if no value is known to keep the user's change. */
+/**
+ * Returns the field with the value to write: the live value, or a merge if the user has changed another part of the
+ * same list or map. Undefined if no known value keeps the user's change.
+ */
 function withOwnChanges(snapshot: Snapshot, field: LiveField): LiveField | undefined {
   if (!hasOwnChange(snapshot, field)) return field;
   const dispute = findDisputeOfField(snapshot, field.path);
@@ -147,13 +158,16 @@ function listHandEdits(snapshot: Snapshot): readonly LiveField[] {
     .flatMap((difference) => toLiveField(snapshot, live.live, difference));
 }
 
-/** An added value stays whole, since a part of it may be invalid alone. Labels and annotations are independent of each other. */
+/**
+ * Splits a difference into single fields. A map or list item that the manifest lacks is not split, since a part of it
+ * may be invalid alone. The exceptions are `metadata`, labels, annotations and `data`, whose keys are independent.
+ */
 function split({ kind }: Snapshot, difference: DifferingField): readonly DifferingField[] {
   const holdsIndependentKeys = (path: FieldPath): boolean => /^\.(metadata|labels|annotations|data)$/.test(printPath(path.slice(-1)));
   return [...splitDifference(difference, typeAtPath(kind.type, difference.path), holdsIndependentKeys)];
 }
 
-/** Of a map that the manifest lacks, takes only the named fields. */
+/** Narrows a map that the manifest lacks to the fields in it that the user named. */
 function narrowAddition({ kind }: Snapshot, difference: DifferingField, namedPaths: readonly FieldPath[]): readonly DifferingField[] {
   const { path, before } = difference;
   const type = typeAtPath(kind.type, path);
@@ -192,7 +206,10 @@ function isToolMetadata(path: FieldPath): boolean {
   );
 }
 
-/** A removal has no owner, so only the record of the last apply shows it. The server itself drops empty values. */
+/**
+ * Whether a field of the manifest was deleted from the live object. managedFields does not record deletions, so the
+ * evidence is that the last apply sent the field. Empty values do not count, because the server itself drops them.
+ */
 function wasRemovedInCluster(snapshot: Snapshot, { path, before }: DifferingField): boolean {
   const isStoredElsewhere = isAtOrBelow(path, fieldPath("stringData")) || isAtOrBelow(path, fieldPath("metadata", "namespace"));
   return isTruthy(before) && !isStoredElsewhere && valueAtPath(readRecordedManifest(snapshot), path, snapshot.kind.type) !== undefined;

@@ -7,8 +7,8 @@ import type { SchemaType } from "../../../../shared/schema/model.ts";
 import { listValueChildren } from "../../../../shared/typed/atPath.ts";
 
 /**
- * Takes the first reading that fits a field of the objects: the whole path, the short form such as `containers[app].image`, or the end of
- * a path. A leading dot allows only the first.
+ * Finds the fields that `text` names. Tries it as a whole path, then as the short form such as `containers[app].image`,
+ * then as the end of a path, and stops at the first form that matches. Text with a leading dot must be a whole path.
  */
 export function findNamedPaths(text: string, objects: readonly Value[], type: SchemaType): readonly FieldPath[] {
   const wanted = normalize(text);
@@ -20,7 +20,10 @@ export function findNamedPaths(text: string, objects: readonly Value[], type: Sc
   return shortPaths.length > 0 ? shortPaths : select(({ spellings }) => spellings.some((spelling) => spelling.endsWith(wanted)));
 }
 
-/** Whether the text is the whole path or its end, with items in either spelling. A leading dot allows only the whole path. */
+/**
+ * Whether `text` is the whole path or its end, with list items as `[name=app]` or `[app]`. Text with a leading dot must
+ * be the whole path.
+ */
 export function isPathNamed(text: string, path: FieldPath): boolean {
   const wanted = normalize(text);
   const spellings = [printPath(path), path.map(spellElement).join("")].map(normalize);
@@ -37,7 +40,7 @@ interface SpelledField {
   readonly spellings: readonly string[];
 }
 
-/** A shell removes the quotes of `[name="app"]`. */
+/** Adds the leading dot and drops quotes, because a shell removes those of `[name="app"]`. */
 function normalize(text: string): string {
   return `.${text.replace(/^\./, "").replaceAll('"', "")}`;
 }

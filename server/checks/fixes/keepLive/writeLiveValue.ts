@@ -105,14 +105,20 @@ export function hasLiveValue(object: Value | undefined, { path, live }: FieldCha
   return value === undefined || live === undefined ? object !== undefined && value === live : equalValues(value, live);
 }
 
-/** The path at which the manifest has a live field. The server stores a Secret's `stringData` as `data`, where it wins. */
+/**
+ * The path at which the manifest sets a live field. For a Secret's `data.KEY` that is `stringData.KEY` if the manifest
+ * has it, because `stringData` overrides `data`.
+ */
 export function toWrittenPath({ object, kind }: Pick<Snapshot, "object" | "kind">, path: FieldPath): FieldPath {
   if (object.kind !== "Secret" || !isAtOrBelow(path, fieldPath("data"))) return path;
   const stringDataPath = [...fieldPath("stringData"), ...path.slice(1)];
   return valueAtPath(object.value, stringDataPath, kind.type) === undefined ? path : stringDataPath;
 }
 
-/** A key of a Secret is removed from both `stringData` and `data`, since the one would bring back the other. */
+/**
+ * Expands the removal of a Secret's key to both `stringData` and `data`, since the key stays in the Secret while either
+ * has it.
+ */
 export function listWrittenChanges(snapshot: Pick<Snapshot, "object" | "kind">, change: FieldChange): readonly FieldChange[] {
   const writtenPath = change.live === undefined ? toWrittenPath(snapshot, change.path) : change.path;
   return writtenPath === change.path ? [change] : [{ path: writtenPath, live: undefined }, change];

@@ -111,7 +111,10 @@ function describeRemovalRisk(snapshot: Snapshot, candidate: UnownedFieldCandidat
   return isOwnedAtomically && path.at(-1)?.kind === "field" ? "owned as a whole, so your own entries would go too" : undefined;
 }
 
-/** Removing a contested field is the resolution "leave it to them". Says why its dispute speaks against that, if it does. */
+/**
+ * Removing a contested field amounts to the `leave` resolution. Returns a reason against that if the field's dispute
+ * recommends another resolution, or if the user's own edit would be lost.
+ */
 function describeBetterResolution(snapshot: Snapshot, { path, cause }: UnownedFieldCandidate): string | undefined {
   const dispute = cause === "otherManager" ? findDisputeOfField(snapshot, path) : undefined;
   if (dispute === undefined) return undefined;

@@ -3,7 +3,10 @@ import type { Advice } from "../../../../shared/ownership/finding.ts";
 import type { Snapshot } from "../../../../shared/ownership/snapshot.ts";
 import { isSecretData, separateSecretInstruction } from "./secrets.ts";
 
-/** Whether the object is the rendering of a Helm release's chart, so that there is no file to speak of. */
+/**
+ * Whether the object is rendered from a Helm release's chart, so that advice must refer to values rather than to "the
+ * file".
+ */
 export function isFromChart({ rendered, policy }: Snapshot): boolean {
   return rendered !== undefined && policy?.release !== undefined;
 }
@@ -15,8 +18,9 @@ export function adviseAddingField(snapshot: Snapshot, pronoun: string, path: Fie
 }
 
 /**
- * Advice for a custom resource that the cluster rejects because its CRD is older than the chart's. The command belongs to `skipped-crds`,
- * which has both versions of each CRD to judge it by.
+ * Advice for a custom resource that the cluster rejects because its CRD is older than the chart's. It has no command:
+ * the `skipped-crds` finding offers that, since it can compare both versions of the CRD to see whether applying it is
+ * safe.
  */
 export function adviseApplyingChartCrds({ renderFacts, kind, live, keepsLiveCrd }: Snapshot): Advice | undefined {
   const crdUpgradePolicy = renderFacts?.crdOnUpgrade;

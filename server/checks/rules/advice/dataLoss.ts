@@ -1,4 +1,7 @@
-/** Tells which deletions and recreations destroy stored data, so that findings say so and no advice leads there. */
+/**
+ * Finds the deletions and recreations that destroy stored data, so that findings can say so and no advice recommends
+ * them.
+ */
 
 import { stringAt, type Value, valueAt } from "../../../../shared/fieldpath/value.ts";
 import { isDataLoss, judgeDeletion, listClaimTemplateNames } from "../../../../shared/ownership/data/judgeDeletion.ts";
@@ -8,7 +11,10 @@ import { getUpToDateLiveObject, type Snapshot } from "../../../../shared/ownersh
 import { formatList } from "../../../../shared/ownership/words.ts";
 import { listFilledSecretKeys } from "./secrets.ts";
 
-/** Adds to a judgement the keys that others wrote into a Secret, which no apply brings back. */
+/**
+ * Turns a Secret's `none` fate into `lost` if it has keys that were written in the cluster, which no apply would
+ * restore.
+ */
 export function withFilledSecretKeys(fate: DataFate, live: Value): DataFate {
   const keys = fate.kind === "none" && stringAt(live, "kind") === "Secret" ? listFilledSecretKeys(live) : [];
   if (keys.length === 0) return fate;
@@ -16,7 +22,10 @@ export function withFilledSecretKeys(fate: DataFate, live: Value): DataFate {
   return { kind: "lost", suffix: ` (${formatList([...writers])} wrote ${formatList(keys.map(({ key }) => key))} into it)` };
 }
 
-/** Describes the data that goes or may go with a deleted object, as a suffix of its name; undefined if none does. */
+/**
+ * Describes the data that is or may be lost when an object is deleted, as a suffix of the object's name; undefined if
+ * none is.
+ */
 export function describeDataLostByDeletion(live: Value | undefined, evidence?: DataEvidence): string | undefined {
   const fate = live === undefined ? undefined : withFilledSecretKeys(judgeDeletion(live, evidence), live);
   return fate !== undefined && isDataLoss(fate) ? describeDataFate(fate) : undefined;

@@ -9,7 +9,10 @@ import type { AdvisedCommand } from "../../../../shared/ownership/finding.ts";
 import type { Snapshot } from "../../../../shared/ownership/snapshot.ts";
 import { buildPatchCommand, createPatchOperation, toKubectlObjectTarget } from "../../../../shared/ownership/text/kubectlCommands.ts";
 
-/** The patch tests each entry that it touches as a whole. The resourceVersion would go stale with every write of the status. */
+/**
+ * The patch guards itself with a `test` of each entry that it touches. Testing `resourceVersion` instead would fail
+ * after any status write.
+ */
 export function buildEntryVersionRepair(snapshot: Snapshot, oldEntries: readonly ManagedFieldsEntry[]): AdvisedCommand | undefined {
   const target = toKubectlObjectTarget(snapshot);
   const storedEntries = listAt(target?.live.object, "metadata", "managedFields");

@@ -1,4 +1,7 @@
-/** Finds the conflicts that force must not settle. Force takes every conflict of an apply, so one of them rules it out for all. */
+/**
+ * Finds the conflicts that must not be forced, such as an injected certificate. Force applies to every conflict of an
+ * apply, so one such conflict rules it out for the whole apply.
+ */
 
 import { equalPaths, fieldPath } from "../../../../shared/fieldpath/pathElement.ts";
 import { printPath } from "../../../../shared/fieldpath/printPath.ts";
@@ -11,7 +14,7 @@ import { getUpToDateLiveObject, type Snapshot } from "../../../../shared/ownersh
 import { formatShortFieldPath } from "../../../../shared/ownership/words.ts";
 import { isEmptySecretValue, listFilledSecretKeys, wasWrittenByPerson } from "./secrets.ts";
 
-/** A value of an injector that is longer than this is a certificate or a key, rather than a setting. */
+/** An injector's string that is longer than this is taken to be a certificate or a key rather than a setting. */
 const maxSettingLength = 40;
 
 /** Whether the cluster filled in the live value, and the file has a placeholder or an outdated copy. */
@@ -41,14 +44,17 @@ export function findForceDamage(findings: readonly Pick<Finding, "forceDamage">[
   return findings.find(({ forceDamage }) => forceDamage !== undefined)?.forceDamage;
 }
 
-/** Marks advice that leads to a forced apply, so that it is not given where the apply has a `forceDamage`. */
+/**
+ * Pairs advice that recommends a forced apply with the advice to show instead if any finding of that apply has a
+ * `forceDamage`.
+ */
 export function adviseForce(advice: string, adviceWithoutForce = "Use the live value"): Advice {
   return { advice, adviceWithoutForce };
 }
 
 /**
- * Force comes first, because only it ends a conflict with an edit by hand. With the live value, the edit's entry keeps the field, and the
- * file's next change conflicts again.
+ * Advises on a conflict with an edit by hand. Force is listed first because only force ends the conflict: after copying
+ * the live value, the editor's manager still owns the field, and the file's next change to it conflicts again.
  */
 export function adviseOnManualEdit(forceOption: string, acceptance: string): string {
   return `To undo that edit, apply once with ${forceOption}. To keep it, ${acceptance}`;

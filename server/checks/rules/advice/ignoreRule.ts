@@ -1,4 +1,7 @@
-/** An ignore rule stops the user's own edits of the field too, so it is never advised or offered while one is pending. */
+/**
+ * Whether the user has an unapplied edit of this field. An ignore rule would block that edit too, so none is advised or
+ * offered then.
+ */
 
 import { isSatisfiedByLive } from "../../../../shared/fieldpath/compare.ts";
 import type { FieldPath } from "../../../../shared/fieldpath/pathElement.ts";
@@ -15,11 +18,15 @@ export function hasPendingEdit(snapshot: Snapshot, path: FieldPath): boolean {
   const conflict = findContestedField(snapshot, path)?.conflict;
   if (conflict === undefined) return false;
   if (hasEditBesideIgnoredFields(snapshot, path)) return true;
-  // A map that its controller has replaced lacks the file's keys without any edit.
+  // If a controller has replaced the whole map, the live map lacks the file's keys although the user changed nothing.
+  // So only a known edit counts there.
   return isMap(conflict.sent) && !hasItemsToKeep(snapshot, path) ? isEditedByUser(snapshot, path) : hasOwnChange(snapshot, conflict);
 }
 
-/** Undefined if the deployer has no ignore rules. */
+/**
+ * Advises the deployer's ignore rule for a field, or says why a pending edit must be applied first. Undefined if the
+ * deployer has no ignore rules.
+ */
 export function adviseOnIgnoreRule(snapshot: Snapshot, path: FieldPath): string | undefined {
   const advice = snapshot.policy?.advice?.ignoreField;
   if (advice === undefined) return undefined;
@@ -32,7 +39,10 @@ export function adviseOnIgnoreRule(snapshot: Snapshot, path: FieldPath): string 
   return hasItems ? `${advice}. No edit of ${formatShortFieldPath(path)} is applied from then on` : advice;
 }
 
-/** Advises a rule for single fields in place of one for a manager. Undefined unless such a rule hides an edit of this list. */
+/**
+ * Advises replacing a `managedFieldsManagers` ignore rule with one for single fields. Undefined unless that rule hides
+ * an edit of this list.
+ */
 export function adviseNarrowingIgnoreRule(snapshot: Snapshot, path: FieldPath): string | undefined {
   const list = findListIgnoredForManager(snapshot, path);
   return list === undefined || list.edit === "none" ? undefined : describeNarrowerRule(snapshot, list);

@@ -13,7 +13,8 @@ import { buildKubectlPipeline } from "./tool.ts";
 export function adviseOnImmutableChange(snapshot: Snapshot, change: ImmutableFieldChange): Advice & Pick<FindingStatement, "dataLoss"> {
   const { apiVersion, kind, value } = snapshot.object;
   const deletionRisk = findBundledKind(apiVersion, kind) === undefined ? "may delete what it manages" : deletionRisksByKind.get(kind);
-  // "Beside" matters: a deployer that prunes would delete a renamed object.
+  // The advice says to add the new object "beside" the old one, because after a rename a deployer that prunes would
+  // delete the old one.
   if (deletionRisk !== undefined)
     return { advice: `Keep the live value, or add a new ${kind} beside it: deleting or renaming this one ${deletionRisk}` };
   const abandonedClaims = findAbandonedClaims(getUpToDateLiveObject(snapshot.live), value);
@@ -62,7 +63,8 @@ function adviseOnWorkloadRecreation(snapshot: Snapshot, change: ImmutableFieldCh
     return {
       advice: `Keep the live value, or set replicas: ${liveReplicas} before you recreate it: with fewer, whenScaled deletes claims`,
     };
-  // A deployer deletes without orphaning, which takes these claims along.
+  // A deployer recreates an object without `--cascade=orphan`, so with `whenDeleted: Delete` its option would delete
+  // the claims.
   const recreateAdvice = deletesClaims(liveObject, "whenDeleted") ? undefined : snapshot.policy?.advice?.recreate;
   const sentences = [
     `To recreate it and keep the pods running, delete it with --cascade=orphan and ${describeNextApply(snapshot)}`,

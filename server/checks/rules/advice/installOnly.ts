@@ -1,6 +1,7 @@
 /**
- * A chart may install a webhook with `failurePolicy: Ignore`, so that the cluster works before the webhook's server runs. That server then
- * sets `Fail`. An install needs the line, and an upgrade must not send it.
+ * Whether the path is a webhook's `failurePolicy`. A chart may install a webhook with `Ignore`, so that the cluster
+ * works before the webhook's server runs, and that server then sets `Fail`. So an install needs the field, but an
+ * upgrade must not send it.
  */
 
 import type { FieldPath } from "../../../../shared/fieldpath/pathElement.ts";

@@ -1,6 +1,8 @@
 /**
- * The command that edits kubectl's last-applied annotation, so that the next client-side apply leaves some fields alone.
- * Invariant: a clipboard holds one command, so each command covers all that its object needs now, and can be run twice.
+ * Builds the command that edits kubectl's last-applied annotation, so that the next client-side apply leaves some
+ * fields alone.
+ * Invariant: each command covers all such fields of its object, because the user copies only one command, and is safe
+ * to run twice.
  */
 
 import { lastAppliedAnnotation } from "../../../../shared/apply/lastApplied.ts";
@@ -49,7 +51,10 @@ export function toLastAppliedEffect(annotation: string | null): LiveObjectEffect
   return { kind: "mergePatch", patch: withValueAtKeyPath(new Map(), ["metadata", "annotations", lastAppliedAnnotation], annotation) };
 }
 
-/** Like `buildLastAppliedRemoval`, for an apply that does harm until the command has run. */
+/**
+ * Like `buildLastAppliedRemoval`, but marks the command as one that must run before the next apply, which would
+ * otherwise do harm or fail.
+ */
 export function buildOverdueRemoval(snapshot: Snapshot): AdvisedCommand | undefined {
   const command = buildLastAppliedRemoval(snapshot);
   return command && { ...command, runsFirst: true };
@@ -62,7 +67,8 @@ function predictLastApplied(snapshot: Snapshot, paths: readonly FieldPath[]): Va
 
 /** Whether a client-side apply removes a field only because it once sent it, although a program has taken all of it over since. */
 export function isLeftToOwner(snapshot: Snapshot, { path, others }: Pick<RemovedField, "path" | "others">): boolean {
-  // A former deployer only shares what this manifest once had, so the user's removal of such a field must still arrive.
+  // Former deployers do not count: they own the field only because this manifest once had it, so the user's removal
+  // must still take effect.
   const programs = others.filter((entry) => !hasDeployedManifest(snapshot, entry));
   const isTakenOver = (at: FieldPath, value: Value | undefined): boolean => {
     if (isMap(value) && value.size > 0) return [...value].every(([name, child]) => isTakenOver([...at, field(name)], child));
@@ -73,7 +79,10 @@ export function isLeftToOwner(snapshot: Snapshot, { path, others }: Pick<Removed
   return isTakenOver(path, valueAtPath(readLastApplied(snapshot), path, kind.type));
 }
 
-/** The fields that the file has left to their owners, or is advised to. It does no harm to drop a field that the file still has. */
+/**
+ * Lists the fields that the file has left to other managers, or is advised to leave. Removing a field from the
+ * annotation is harmless while the file still has it.
+ */
 const listFieldsForOwners = memoize((snapshot: Snapshot): readonly FieldPath[] => {
   const overwritten = listOverwrittenFields(snapshot).flatMap(({ path, managers }) =>
     areAllAutomaticWriters(snapshot, managers) ? [{ path, others: managers }] : [],
@@ -91,7 +100,8 @@ function readLastApplied({ live }: Snapshot): Value {
 
 function buildPatchArguments(snapshot: Snapshot, fieldPaths: readonly FieldPath[]): readonly string[] | undefined {
   const [lastApplied, { type }] = [readLastApplied(snapshot), snapshot.kind];
-  // An emptied parent goes too: if it stayed and the file lacked it, the apply would delete it with all that others have put into it.
+  // Also remove parents that become empty. If such a parent stayed in the annotation while the file lacks it, the next
+  // apply would delete it, including the keys that other managers have added.
   const remaining = withoutFields(lastApplied, fieldPaths, type);
   const outermostPaths = fieldPaths.map((path) => path.slice(0, findExistingPathPrefix(remaining, path, type).length + 1));
   const paths = [...new Map(outermostPaths.map((path) => [printPath(path), path]))]
@@ -103,7 +113,8 @@ function buildPatchArguments(snapshot: Snapshot, fieldPaths: readonly FieldPath[
     return ["--type=merge", "-p", printJson(keyPaths.reduce<Value>((patch, keys) => withValueAtKeyPath(patch, keys, null), new Map()))];
   const operations = keyPaths.flatMap((keys, index) => {
     const tests = createMergeKeyTests(lastApplied, paths[index] ?? [], keys);
-    // Removing a key fails if an earlier run has removed it.
+    // Add the key before removing it, because a JSON patch `remove` fails on a missing key and the command must be safe
+    // to run twice.
     const addition = typeof keys.at(-1) === "string" ? [createPatchOperation("add", keys, "")] : [];
     return [...tests, ...addition, createPatchOperation("remove", keys)];
   });

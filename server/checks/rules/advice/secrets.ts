@@ -20,7 +20,7 @@ export interface FilledSecretKey {
 export function listFilledSecretKeys(secret: Value | undefined): readonly FilledSecretKey[] {
   const data = valueAt(secret, "data");
   if (secret === undefined || !hasSecretKind(secret) || !isMap(data)) return [];
-  // A controller derives such a Secret from its owner.
+  // A Secret with a controller ownerReference can be regenerated from its owner.
   if (listAt(secret, "metadata", "ownerReferences").some((owner) => valueAt(owner, "controller") === true)) return [];
   const live = decodeLiveObject(secret);
   const lastApplied = mergeStringDataIntoData(readLastAppliedObject(live) ?? null);
@@ -50,5 +50,5 @@ export function isSecretData({ object }: Pick<Snapshot, "object">, path: FieldPa
   return object.kind === "Secret" && ["data", "stringData"].some((name) => isAtOrBelow(path, fieldPath(name)));
 }
 
-/** Stands in for the advice to write a live value into the file. */
+/** The advice for a Secret's key, in place of the usual advice to write the live value into the file. */
 export const separateSecretInstruction = "move the value to a Secret that is not deployed from Git";

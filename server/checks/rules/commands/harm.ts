@@ -42,7 +42,10 @@ export function findCommandHarm(effect: CommandEffect, snapshot: Snapshot | unde
   }
 }
 
-/** One old entry can cause hundreds of conflicts, which share a command. */
+/**
+ * Caches the harm per command, because one old managedFields entry can cause hundreds of conflicts that all offer the
+ * same command.
+ */
 const getHarmCache = memoize((_: Snapshot) => new Map<LiveObjectEffect, readonly (string | undefined)[]>());
 
 const unpredictableHarm = "have an effect that cannot be predicted";
@@ -61,7 +64,7 @@ function describeDeletionHarm(live: Value | undefined, evidence?: DataEvidence):
   return lostData && `delete the ${stringAt(live, "kind")}${lostData}`;
 }
 
-/** The harm that the run after a command does beyond the run before it. */
+/** Describes the harm that the deployer's next run would do after a command, and would not do without it. */
 export function findNextRunHarm(before: Snapshot, after: Snapshot): string | undefined {
   const getKey = ({ code, path }: UnfilteredFinding): string => `${code} ${printPath(path)}`;
   const isNew = (loss: UnfilteredFinding): boolean => !listLosses(before).some((known) => getKey(known) === getKey(loss));
@@ -85,12 +88,15 @@ function compareResults(after: Snapshot, live: Value, result: Value, predictBase
   return (
     describeReplicaCut(after, live, result, predictBaseline) ??
     describeLostSecretKeys(live, result, predictBaseline) ??
-    // The finalizers of a deleted object run, so they are not dropped.
+    // If the command deletes the object, its finalizers run as usual, so they do not count as dropped.
     (after.live.state === "absent" ? undefined : describeDroppedFinalizers(live, result, predictBaseline))
   );
 }
 
-/** A count that the file states is the user's own choice, and the finding about that field announces it. */
+/**
+ * Describes a replica cut that only the command causes. A count that the file states does not count: it is the user's
+ * choice, and the finding on `replicas` reports it.
+ */
 function describeReplicaCut({ object }: Snapshot, live: Value, result: Value, predictBaseline: () => Value): string | undefined {
   if (valueAt(live, "spec", "replicas") === undefined || valueAt(object.value, "spec", "replicas") !== undefined) return undefined;
   const [liveCount, newCount] = [readReplicas(live), readReplicas(result)];

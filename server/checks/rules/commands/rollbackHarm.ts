@@ -24,7 +24,7 @@ function describeLostData({ live, target }: RolledBackObject): string | undefine
 
 function describeReplicaCut({ live, target, next }: RolledBackObject): string | undefined {
   if (target === "absent" || target === "unread" || valueAt(live, "spec", "replicas") === undefined) return undefined;
-  // A count that neither revision states stays as it is.
+  // The rollback leaves `replicas` alone if the restored revision omits it and Helm does not own the live value.
   if (valueAt(target, "spec", "replicas") === undefined && !areReplicasSetByHelm(live)) return undefined;
   const [liveCount, restoredCount] = [readReplicas(live), readReplicas(target)];
   if (liveCount === undefined || restoredCount === undefined || restoredCount >= liveCount) return undefined;

@@ -15,7 +15,7 @@ export const applyFails: Rule = {
   severity: "warning",
   check(snapshot, _prediction, report) {
     const { verdict, serverMessage, uncertain } = getFinalApplyOutcome(snapshot);
-    // An object with a generated name is meant for kubectl create, which `generate-name` says.
+    // Skip an object with `generateName`: it is meant for `kubectl create`, and the `generate-name` rule reports that.
     if ((verdict !== "conflict" && verdict !== "refused") || snapshot.object.name === undefined) return;
     const path = fieldPath("kind");
     if (listSnapshotsPerApplier(snapshot).length > 0)

@@ -42,7 +42,10 @@ export const ignoredEdit: Rule = {
   },
 };
 
-/** It stands at an item, because the list itself has the finding of a sync that something else starts. */
+/**
+ * Reports an edit that a `managedFieldsManagers` rule hides. The finding is placed on the edited item, because a field
+ * has only one finding, and the list may have another about what a sync would overwrite.
+ */
 function describeHiddenListEdit(snapshot: Snapshot, path: FieldPath, list: ListIgnoredForManager): RuleFinding {
   const { managers, edit, editedIndex } = list;
   const subject = `${edit === "proven" ? "This" : "An"} edit of ${formatShortFieldPath(path)}`;
@@ -63,7 +66,10 @@ export function listIgnoredEdits(snapshot: Snapshot): readonly FieldPath[] {
   );
 }
 
-/** The ignored fields that a sync would apply, if the deployer sees no reason for one. */
+/**
+ * Lists the ignored fields that a sync would apply, if the deployer sees no difference in the object and so starts no
+ * sync.
+ */
 function listUnseenFields(snapshot: Snapshot): readonly FieldPath[] {
   if (predict(snapshot).verdict !== "changes") return [];
   const ignoredPaths = listIgnoredPaths(snapshot);
@@ -79,7 +85,8 @@ function isEdited(snapshot: Snapshot, path: FieldPath): boolean {
     !equalValues(valueAtPath(a ?? null, path, kind.type) ?? null, valueAtPath(b ?? null, path, kind.type) ?? null);
   if (!differsIn(live.live.object, predict(snapshot).result?.object)) return false;
   const lastApplied = applier.decided && applier.with === "client-side" ? readLastAppliedObject(live.live) : undefined;
-  // Such a list has its other owner whoever changed it last.
+  // Ownership proves nothing for a list that is ignored for a manager: that manager owns the list, whether it or the
+  // user changed it last.
   if (lastApplied === undefined && findListIgnoredForManager(snapshot, path) !== undefined) return false;
   return lastApplied === undefined
     ? !listOverwrittenFields(snapshot).some((field) => isAtOrBelow(field.path, path) || isAtOrBelow(path, field.path))

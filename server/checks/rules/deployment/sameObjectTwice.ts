@@ -42,7 +42,8 @@ export const sameObjectTwice: Rule = {
       lostFields.length === 0
         ? `write this object twice: ${earlierSource} defines it earlier, and this one wins`
         : `delete ${formatFieldPaths(lostFields)}: only ${beforeIn === undefined ? `the same object ${snapshot.rendered === undefined ? "above" : "rendered earlier"}` : `the same object in ${beforeIn}`} has ${pluralize(lostFields.length, "it", "them")}`;
-    // Two files that kubectl applies server-side can each hold a part of the object. A deployer sends all its files under one name.
+    // Two files that kubectl applies server-side can each own a part of the object, under different field managers. A
+    // deployer cannot do that, since it applies all its files as one manager.
     const { applier, policy, rendered } = snapshot;
     const isServerSideCommand = applier.decided && applier.with === "server-side" && policy === undefined && rendered === undefined;
     const maySplit = isServerSideCommand && beforeIn !== undefined && lostFields.length > 0;

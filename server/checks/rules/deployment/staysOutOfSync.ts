@@ -53,7 +53,8 @@ export const staysOutOfSync: Rule = {
         consequence,
       });
     }
-    // Most risks have a warning of another rule at the same field, which then takes precedence.
+    // Most of these risks already have another rule's warning on the same field, which takes precedence over the
+    // finding below.
     const isCompared = snapshot.policy?.comparison?.decidesApply && describeHelmOrArgoHook(snapshot.object.value) === undefined;
     const risk = isCompared && ["live", "absent"].includes(snapshot.live.state) ? findSettlingRisk(snapshot) : undefined;
     if (risk === undefined) return;
@@ -111,14 +112,17 @@ function explainDifference(snapshot: Snapshot, field: UnsettledField): Omit<Find
   }
 }
 
-/** The option that makes the deployer ask the server. It is not for a client-side apply, whose removals a server-side dry run misses. */
+/**
+ * The deployer's option to compare by a server-side dry run, such as Argo CD's server-side diff. Undefined if it is on
+ * already, and for a client-side apply, whose removals a server-side dry run would miss.
+ */
 export function findDryRunOption({ applier, policy }: Snapshot): string | undefined {
   return applier.decided && applier.with === "server-side" && policy?.comparison?.method !== "dry-run"
     ? policy?.comparison?.dryRunOption
     : undefined;
 }
 
-/** Whether the difference at a field ends once the deployer asks the server. */
+/** Whether the difference at a field disappears if the deployer compares by a server-side dry run. */
 export function isSettledByDryRun(snapshot: Snapshot, path: FieldPath): boolean {
   const { policy } = snapshot;
   if (policy?.comparison === undefined || findDryRunOption(snapshot) === undefined) return false;

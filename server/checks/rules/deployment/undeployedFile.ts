@@ -24,10 +24,14 @@ export const undeployedFile: Rule = {
   },
 };
 
-/** Undefined if anything shows that the file is applied in another way. */
+/**
+ * Returns why nothing deploys the file. Undefined if a declared applier or the live object suggests that it is applied
+ * in another way.
+ */
 export function findUndeployedReason({ undeployed, live, applier }: Snapshot): UndeployedFile | undefined {
   if (undeployed === undefined || (applier.decided && !applier.inferred)) return undefined;
-  // A simulated cluster has every manifest of the base, deployed or not.
+  // A simulated cluster contains every manifest of the base revision, deployed or not, so an object's presence there
+  // proves nothing.
   if (undeployed.isInSource && (isSimulated(live) || live.state === "off")) return undeployed;
   return live.state === "absent" && (!applier.decided || isDefaultApplier(applier)) ? undeployed : undefined;
 }

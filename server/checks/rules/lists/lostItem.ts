@@ -55,7 +55,10 @@ export const lostItem: Rule = {
   },
 };
 
-/** A patch that deletes one of two equal items deletes both. */
+/**
+ * Mentions that the live list has the item more than once, since a patch that deletes one copy deletes them all.
+ * Otherwise empty.
+ */
 function describeLiveDuplicate({ live, kind }: Snapshot, itemPath: FieldPath): string {
   const listPath = itemPath.slice(0, -1);
   const items = listValueChildren(valueAtPath(getUpToDateLiveObject(live), listPath, kind.type), typeAtPath(kind.type, listPath));

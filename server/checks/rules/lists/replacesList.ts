@@ -32,12 +32,18 @@ export const replacesList: Rule = {
   },
 };
 
-/** Whether only words differ, as in a command. No item is lost then, and `edited-by-hand` reports that the edit is undone. */
+/**
+ * Whether a list of scalars keeps its length, as when one argument of `command` was changed. No item is lost then, and
+ * `edited-by-hand` reports that the apply undoes the edit.
+ */
 function isChangedInPlace({ live, sent }: FieldConflict): boolean {
   return isList(live) && isList(sent) && live.length === sent.length && !live.some(isCollection);
 }
 
-/** Only a deployer option that looks like the cure needs advice of its own. */
+/**
+ * Warns that Flux's `ssa: Merge` annotation does not protect an atomic list, if the deployer has such an option.
+ * Otherwise the resolutions give the advice.
+ */
 function adviseOnReplacement(snapshot: Snapshot, conflict: FieldConflict): Advice {
   const createOnlyOption = snapshot.policy?.advice?.createOnlyAnnotation;
   if (createOnlyOption === undefined) return {};

@@ -71,8 +71,8 @@ export const applyConflict: Rule = {
 };
 
 /**
- * For an unknown applier, reports the fields on which some likely tools fail, and which the others overwrite. If all of them fail, the
- * finding that they have in common says so.
+ * For an unknown applier, reports the fields on which some likely tools fail and the others overwrite. If all tools
+ * fail on a field, `findFindingsForEveryManager` reports it instead.
  */
 function reportUnavoidableConflicts(snapshot: Snapshot, report: (finding: RuleFinding) => void): void {
   const snapshots = listSnapshotsPerApplier(snapshot);
@@ -133,7 +133,8 @@ export function describeConflict(
   const droppedFieldPhrases = describeDroppedItemFields(snapshot, path, itemDiff);
   if (!hasOwnEdit && droppedFieldPhrases.length > 0 && listLiveOnlyFields(conflict) !== undefined)
     return `${ownerNames} only added fields to your ${fieldName}: the file ${formatList(droppedFieldPhrases)}`;
-  // An item that only the file has is the file's addition only if the user made one.
+  // If only the file has an item and the user did not add it, the other manager probably removed it. Do not say that
+  // the file adds it.
   const isOnlyInFile = addedNames.length > 0 && lacks.length + removedNames.length + changeDescriptions.length === 0;
   if (isOnlyInFile && !hasOwnEdit && (changedBy === "them" || !managers.every((owner) => isRetirable(snapshot, owner)))) {
     const items = describeItemsOrKeys(itemDiff, addedNames);

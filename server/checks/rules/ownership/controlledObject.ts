@@ -76,7 +76,8 @@ function listEditedPlatformFields(snapshot: Snapshot): readonly FieldConflict[] 
     isPlatformManager(manager) && !isUsersOwnManager(manager, names.us) && !(applier.decided && applier.manager === manager);
   if (!entries.some(isPlatform)) return [];
   const platformLead = entries.reduce((lead, entry) => lead + (isPlatform(entry) ? 1 : -1) * size(leaves(entry.fields)), 0);
-  // An operator can outweigh the applier of a small object just by filling in a field or two.
+  // On a small object, an operator can own more fields than the applier just by filling in a few, so require a larger
+  // lead.
   if (platformLead <= (findAppliersManagedFieldsEntry(snapshot) === undefined ? 0 : maxFilledInFields)) return [];
   // Which values differ does not depend on the tool, so an undecided applier can be replaced by any.
   const forcingApplier = { decided: true, manager: "kubectl", with: "server-side", force: true, inferred: true, evidence: "" } as const;

@@ -55,11 +55,15 @@ function describeRevertedManualEdit(snapshot: Snapshot, { path, owner, live, sen
   return { path, verdict: "changes", detail, managers: [owner], advice: ignoredField?.isApplied ? ignoredField.because : undefined };
 }
 
-/** The fields of each finding about additions. Those that a command can remove come first, so that it ends the finding. */
+/**
+ * Groups the fields that were added by hand, one group per finding. The fields that a command can safely remove come
+ * first, since the finding is placed at its first field and its command should resolve it.
+ */
 export function groupAddedFields(snapshot: Snapshot): readonly NonEmptyArray<Leftover>[] {
   const additions = findLeftovers(snapshot).filter(({ role }) => role === "hand");
   if (additions.length === 0) return [];
-  // `excluded-field` reports a live field that excludes one of the manifest, and `removes-field` what goes with an ancestor or loses data.
+  // Skip the fields that are reported elsewhere: changed merge keys, a live field that excludes one of the manifest
+  // (`excluded-field`), and fields that are deleted with an ancestor or from a Secret (`removes-field`).
   const reportedPaths = [
     ...findChangedKeys(snapshot).map(({ liveItem }) => liveItem.path),
     ...findExclusiveFieldPairs(snapshot).map(({ stays }) => stays),

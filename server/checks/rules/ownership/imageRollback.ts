@@ -51,7 +51,10 @@ export const imageRollback: Rule = {
   },
 };
 
-/** Whether the applier's own image may have come from elsewhere than this file. A reconciler applies only what is in Git. */
+/**
+ * Whether a pipeline may have set the running image under the applier's own manager, as `helm upgrade --set` does.
+ * Never true for Flux or Argo CD, which apply only what is in Git.
+ */
 function mayBeSetByPipeline(snapshot: Snapshot, path: FieldPath, runningImage: string): boolean {
   const { applier, policy } = snapshot;
   const isReconciler = (policy !== undefined && !policy.isCommand) || (applier.decided && forcesConflicts(applier.manager, "server-side"));

@@ -43,7 +43,8 @@ export const takesOver: Rule = {
         (isClientSideApply && isManualEdit(snapshot, managers))
       )
         continue;
-      // Another deployer restores its whole list, whatever the file has kept of it.
+      // A list that differs only by the user's own edits overwrites nothing. It is still reported if another deployer
+      // owns it, since that deployer will restore its whole list.
       if (hasOnlyOwnChanges(snapshot, conflict) && !managers.some((owner) => classifyManager(snapshot, owner).kind === "deployer"))
         continue;
       report({ ...locateConflict(conflict), ...describeFieldOverwrite(snapshot, conflict) });
@@ -70,7 +71,7 @@ function describeFieldOverwrite(snapshot: Snapshot, conflict: FieldConflict): Fi
   const doubtfulUnit = snapshot.otherUnits?.find(
     (unit) => unit.presence === "unknown" && managers.every(({ manager }) => unit.managers.includes(manager)),
   );
-  // Its entry in managedFields outlives a unit that was deleted or no longer lists the object.
+  // Say "if", because a managedFields entry remains after its unit was deleted or stopped listing the object.
   if (doubtfulUnit !== undefined)
     return {
       verdict: "changes",

@@ -38,7 +38,10 @@ export const leftBehind: Rule = {
   },
 };
 
-/** The fields of each finding. Those that a retirement can remove come first, so that its command ends the finding. */
+/**
+ * Groups the fields that former deployers left behind, one group per finding. The fields that a retirement can remove
+ * come first, since the finding is placed at its first field and its command should resolve it.
+ */
 export function groupLeftBehindFields(snapshot: Snapshot): readonly NonEmptyArray<Leftover>[] {
   const leftovers = findDeployerLeftovers(snapshot);
   if (leftovers.length === 0) return [];
@@ -56,7 +59,10 @@ export function groupLeftBehindFields(snapshot: Snapshot): readonly NonEmptyArra
   });
 }
 
-/** Retires all former deployers that hold these fields, since a field stays as long as one of them does. */
+/**
+ * Plans the retirement of all former deployers that own these fields, since a field stays as long as any of them owns
+ * it.
+ */
 export function planLeftoverRetirement(snapshot: Snapshot, group: readonly Leftover[]): Retirement {
   return planRetirement(snapshot, [...new Set(group.flatMap(({ owner, otherHolders }) => [owner, ...otherHolders]))]);
 }

@@ -29,7 +29,10 @@ export function describeDeletedSecretKeys(snapshot: Snapshot): readonly RuleFind
   return isPartialManifest(snapshot) ? [] : describeLoss(snapshot, keys, "delete");
 }
 
-/** Undoing a manual edit of a value that the file has is what an apply is for, so that is left out. */
+/**
+ * Reports the keys that the apply overwrites or empties. Overwriting a value that a person wrote is not reported, since
+ * undoing manual edits is what an apply is for.
+ */
 export function describeOverwrittenSecretKeys(snapshot: Snapshot): readonly RuleFinding[] {
   return listChangedKeys(snapshot).flatMap((changed) => {
     const isEmptied = isEmptySecretValue(changed.sent);
@@ -39,8 +42,9 @@ export function describeOverwrittenSecretKeys(snapshot: Snapshot): readonly Rule
 }
 
 /**
- * The keys that the file overwrites through `stringData`, which no merge shows as taken from their controller. Unlike a filled key, such a
- * value has a copy elsewhere, and comes back.
+ * Lists the keys that the file overwrites through `stringData` while a controller owns them in `data`. The merge sees
+ * two different fields, and so reports no overwrite. Unlike a filled key, such a value is not lost: the controller
+ * writes it again.
  */
 export function listOverwrittenCopies(snapshot: Snapshot): readonly FieldConflict[] {
   const { object, live } = snapshot;
@@ -62,7 +66,10 @@ export function listOverwrittenCopies(snapshot: Snapshot): readonly FieldConflic
 
 interface ChangedKey extends FilledSecretKey {
   readonly sent: Value | undefined;
-  /** That of the finding which the loss replaces: all of `data`, if none of it stays. */
+  /**
+   * The key's path, or `data` if no key remains. That is the path of the ordinary finding about the field, which the
+   * data-loss finding replaces.
+   */
   readonly path: FieldPath;
 }
 
@@ -93,7 +100,10 @@ function describeLoss(snapshot: Snapshot, keys: readonly ChangedKey[], verb: str
   ];
 }
 
-/** A key that the file overwrites gets its advice from its resolutions. None of them changes a deployer's option to replace. */
+/**
+ * Advises how to keep a key. A key that the file overwrites gets its advice from the resolutions instead, unless the
+ * deployer replaces the whole object, since no resolution turns that option off.
+ */
 function adviseOnKeeping(snapshot: Snapshot, { key, sent }: ChangedKey, count: number): Advice {
   const isInFile = sent !== undefined;
   const { applier, policy } = snapshot;

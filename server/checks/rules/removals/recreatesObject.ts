@@ -50,7 +50,8 @@ export const recreatesObject: Rule = {
     }
     const [invalidPath = fieldPath("kind")] = listInvalidPaths(refusedSnapshot);
     report({
-      // A field has one finding, and the invalid field then has the error.
+      // If the creation fails, the invalid field already has an error, and a field has only one finding. Report on
+      // `kind` then.
       path: failsToCreate ? fieldPath("kind") : invalidPath,
       verdict,
       lostObjects,

@@ -84,7 +84,10 @@ function describeRemovedFields(snapshot: Snapshot, group: NonEmptyArray<RemovedF
   return mayKeepEstimatedRemovals(snapshot) ? qualifyEstimatedRemoval(snapshot, finding, group.length) : finding;
 }
 
-/** The field's managers, if it is deleted only because the deployer takes their entries over. The file need never have had it. */
+/**
+ * Returns the field's managers if it is deleted only because the deployer adopts their entries, as Flux does with
+ * kubectl's. The file may never have had such a field. Otherwise empty.
+ */
 function listAdoptedOwners(snapshot: Snapshot, { path }: RemovedField): readonly ManagedFieldsEntry[] {
   const { live, kind, policy } = snapshot;
   if (policy?.managerAdoption === undefined || live.state !== "live") return [];

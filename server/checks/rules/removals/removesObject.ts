@@ -50,7 +50,7 @@ export const removesObject: Rule = {
       (replaced) => findAbandonedClaims(replaced.live, object.value) ?? findAbandonedVolumes(replaced) ?? [],
     );
     if (abandonedClaims === undefined || finding.verdict === "keeps") return report(finding);
-    // Keeping the old object would not bring its data to the new one.
+    // Drop the command that keeps the old object: the renamed one would still start without its data.
     const detail = `${finding.detail}, and ${abandonedClaims.consequence}`;
     report({ ...finding, verdict: "losesData", detail, advice: abandonedClaims.advice, command: undefined });
   },
@@ -98,7 +98,8 @@ export function describePrunedObjects(
 
 function describeDeletedObject(object: PrunedObject): string {
   const fate = getDataFate(object);
-  // Without a race the deletion is certain, and the verdict's "may" refers to the data alone.
+  // If the deletion is certain and only the loss of data is in doubt, name the data, so that the verdict's "may" refers
+  // to it. A `race` between the new files and the old spec puts the deletion itself in doubt.
   if (fate.kind === "atRisk" && object.race === undefined) return `the data of ${formatObjectName(object)} (${fate.reason})`;
   return `${formatObjectName(object)}${describeDataFate(fate) ?? (object.cascades ? " with what it deployed" : "")}`;
 }

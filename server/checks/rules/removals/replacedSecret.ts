@@ -34,7 +34,8 @@ export function describeReplacedSecret(snapshot: Snapshot): readonly RuleFinding
   if (keys.length === 0) return [];
 
   const owners = keys.map(listOwners);
-  // The writers are named as they are: the applier of this file did not write them from it.
+  // Name the writers without an applier. Otherwise a manager that also applies the ExternalSecret would be called "this
+  // file", which did not write the Secret.
   const writers = formatOwnerNames({ names: snapshot.names, applier: unknownApplier }, [...new Set(owners.flat())]);
   const losesData = owners.some(({ length }) => length === 0) || listFilledSecretKeys(secret).some(({ key }) => keys.includes(key));
   const pronoun = pluralize(keys.length, "it", "them");
@@ -43,7 +44,7 @@ export function describeReplacedSecret(snapshot: Snapshot): readonly RuleFinding
     `: with creationPolicy ${getCreationPolicy(object.value)}, External Secrets keeps only its own keys`,
     isComplete ? "" : `, and may not fetch ${pronoun}`,
   ].join("");
-  // External Secrets refuses that deletion policy beside Merge.
+  // External Secrets rejects `deletionPolicy: Delete` together with `creationPolicy: Merge`.
   const companionEdit = stringAt(object.value, "spec", "target", "deletionPolicy") === "Delete" ? " with deletionPolicy: Retain" : "";
   const hasTargetName = Boolean(stringAt(object.value, "spec", "target", "name"));
   return [
@@ -73,7 +74,7 @@ export function describeDiscardedSecretKeys(snapshot: Snapshot): RuleFinding | u
   const owner = findOwningExternalSecret(secret);
   const name = owner ?? (writingExternalSecret && listWritingExternalSecrets(entries)[0]);
   if (name === undefined) return undefined;
-  // A key that the cluster has is the ExternalSecret's, unless only others are recorded for it.
+  // A live key counts as fetched by the ExternalSecret, unless managedFields lists only other managers for it.
   const isFetched = (key: string): boolean => {
     const owners = entries.filter(({ fields }) => has(fields, fieldPath("data", key)));
     const isOthers = owners.length > 0 && !owners.some(({ manager }) => getManagerTool(manager) === "external-secrets");
@@ -93,12 +94,17 @@ export function describeDiscardedSecretKeys(snapshot: Snapshot): RuleFinding | u
 type Statement = Pick<RuleFinding, "verdict" | "detail">;
 
 function describeClearingByOwner(secret: Value, name: string, keys: readonly string[]): Statement | undefined {
-  // A key that has survived in the cluster shows that the ExternalSecret does not clear the data, or not now.
+  // If all these keys are still in the live Secret, the ExternalSecret is evidently not deleting foreign keys at the
+  // moment.
   if (keys.every((key) => valueAt(secret, "data", key) !== undefined)) return undefined;
   return { verdict: "reverted", detail: `ExternalSecret ${name} owns this Secret, and deletes ${formatList(keys)} again` };
 }
 
-/** Under the policy `Orphan`, a foreign key survives until the next refresh, so the Secret alone does not tell it from `Merge`. */
+/**
+ * Handles an ExternalSecret that writes the Secret without an ownerReference. Its `creationPolicy` must be read:
+ * `Orphan` deletes foreign keys at the next refresh and `Merge` keeps them, and until then the Secret looks the same
+ * under both.
+ */
 function describeClearingWithoutOwning(
   { object, writingExternalSecret: answer }: Snapshot,
   secret: Value,

@@ -1,4 +1,7 @@
-/** Finds the retirement that ends a failure: a conflict with a former deployer, or an excluding field or half a list item that it keeps. */
+/**
+ * Finds the retirement that fixes a failing apply. The cause is a former deployer that owns a conflicting field, a
+ * field that excludes one of the manifest, or the rest of a list item that the user removed.
+ */
 import { equalPaths, type FieldPath, isAtOrBelow } from "../../../../shared/fieldpath/pathElement.ts";
 import { findExclusiveFieldPairs } from "../../../../shared/ownership/fields/excludedFields.ts";
 import { findLeftovers, type Leftover } from "../../../../shared/ownership/fields/leftovers.ts";
@@ -6,7 +9,10 @@ import { type FieldConflict, findConflict } from "../../../../shared/ownership/p
 import type { Snapshot } from "../../../../shared/ownership/snapshot.ts";
 import { isRetirable, planRetirement, type Retirement } from "./planRetirement.ts";
 
-/** Undefined unless the field no longer conflicts with the retired entries afterwards. */
+/**
+ * Plans the retirement of the former deployers in a conflict. Undefined if the field would still conflict with them
+ * afterwards.
+ */
 export function planConflictRetirement(snapshot: Snapshot, { path, managers }: FieldConflict): Retirement | undefined {
   const formerEntries = managers.filter((entry) => isRetirable(snapshot, entry));
   if (formerEntries.length === 0) return undefined;
@@ -22,11 +28,15 @@ export function planExclusionRetirement(snapshot: Snapshot, path: FieldPath): Re
   const formerEntries = findPair(snapshot)?.keepers.filter((entry) => isRetirable(snapshot, entry)) ?? [];
   if (formerEntries.length === 0) return undefined;
   const retirement = planRetirement(snapshot, formerEntries);
-  // Removing the live field at once would leave an object that lacks both.
+  // Only a merge of entries works. A `remove` step would delete the live field before the apply, leaving the object
+  // with neither field.
   return retirement.step?.method === "merge" && findPair(retirement.step.after) === undefined ? retirement : undefined;
 }
 
-/** The leftover that keeps the item or map around a field, after the apply has removed the applier's own part of it. */
+/**
+ * Finds the list item or map around `path` that another manager keeps in the live object, while the apply removes the
+ * applier's fields from it.
+ */
 export function findHalfRemovedItem(snapshot: Snapshot, path: FieldPath): Leftover | undefined {
   return findLeftovers(snapshot).find(
     (leftover) => leftover.fate === "stays" && leftover.path.length < path.length && isAtOrBelow(path, leftover.path),

@@ -47,7 +47,8 @@ export function buildEntryPatch(snapshot: Snapshot, live: LiveObject, changes: r
   const tests = listUnchangedTests(kind, live, storedEntries, changedEntries);
   const undoTests = listUnchangedTests(kind, live, entriesAfter.map(encodeEntry), newEntries);
   if (tests === undefined || undoTests === undefined) return undefined;
-  // The server converts the object even for an empty entry, so one at a version that it cannot convert to is removed by its index.
+  // The server converts the object to each entry's API version even if the entry is empty. So an entry at a version
+  // that it cannot convert to must be removed by its index, not emptied.
   const blockingEntries = findEntriesBlockingApply(snapshot).map(({ entry }) => entry);
   const removals = changes.filter(({ before, after }) => after === undefined && blockingEntries.some((entry) => entry === before));
   const removedIndexes = removals.flatMap(({ before }) => (before ? findStoredIndex(storedEntries, before) : [])).sort((a, b) => b - a);
@@ -69,7 +70,10 @@ function appendEntry(oldEntry: ManagedFieldsEntry | undefined, newEntry: Managed
   return entry === undefined ? [] : [createPatchOperation("add", ["metadata", "managedFields", "-"], encodeEntry(entry))];
 }
 
-/** A test needs an index. Where a status write may move an entry, the values that it describes are tested in its place. */
+/**
+ * Builds the `test` operations that guard these entries. A JSON patch addresses an entry by its index, which a status
+ * write can change. If that may happen to an entry, the object's values are tested instead.
+ */
 function listUnchangedTests(
   kind: KindInfo,
   live: LiveObject,
@@ -92,17 +96,23 @@ function mayHaveStatus(kind: KindInfo, { object }: LiveObject): boolean {
 }
 
 /**
- * The server sorts Apply entries first, and then by time. A first apply of the status therefore moves all Update entries. One that changes
- * no value gets no time and moves every entry, which is accepted: without any test of an entry, a stale patch could orphan its new fields.
+ * Whether a status write can change this entry or its index. The server sorts Apply entries first and then by time, so
+ * a first apply of the status moves all Update entries. A status apply that changes no value has no time, and moves
+ * every entry. The patch then fails, which is accepted: with no test of any entry, a stale patch could leave newly
+ * applied fields without an owner.
  */
 function isMovedByStatusWrite(storedEntry: Value): boolean {
   const isOfStatus = stringAt(storedEntry, "subresource") === "status" || valueAt(storedEntry, "fieldsV1", "f:status") !== undefined;
   return isOfStatus || stringAt(storedEntry, "operation") !== "Apply";
 }
 
-/** A write that passes these tests has changed no value, or has only added an annotation. */
+/**
+ * Builds `test` operations on the object's values. They fail after any write that changes a value, except a status
+ * write or a new annotation.
+ */
 function listContentTests({ resetFields }: KindInfo, { object }: LiveObject): readonly Value[] {
-  // The generation stands for everything outside the metadata, but counts status writes too unless the status is a subresource.
+  // One test of `generation` covers everything outside `metadata`. It is usable only if `status` is a subresource,
+  // since status writes increment it otherwise.
   const hasGeneration = valueAt(object, "metadata", "generation") !== undefined && hasAtOrBelow(resetFields, fieldPath("status"));
   const contentKeys = [...asMap(object).keys()].filter((key) => !["apiVersion", "kind", "metadata", "status"].includes(key));
   // The last-applied annotation only repeats the other values.
@@ -112,11 +122,14 @@ function listContentTests({ resetFields }: KindInfo, { object }: LiveObject): re
     ...annotationKeys.map((key) => ["metadata", "annotations", key]),
     ...(hasGeneration ? [["metadata", "generation"]] : contentKeys.map((key) => [key])),
   ];
-  // The server takes a missing key for null.
+  // In a `test` operation, the server treats a missing key as null.
   return keyPaths.map((keys) => createPatchOperation("test", keys, valueAt(object, ...keys) ?? null));
 }
 
-/** -1 unless the entry is stored exactly once: of two with the same identity, the server keeps only one. */
+/**
+ * The entry's index in `storedEntries`. Returns -1 if it is missing, or if two entries have its identity, of which the
+ * server would keep only one.
+ */
 function findStoredIndex(storedEntries: readonly Value[], entry: ManagedFieldsEntry): number {
   const matches = (stored: Value): boolean => {
     const [manager = "", apiVersion = "", subresource = ""] = ["manager", "apiVersion", "subresource"].map((key) => stringAt(stored, key));
@@ -131,7 +144,10 @@ function encodeEntry(entry: ManagedFieldsEntry): Value {
   return listAt(encodeManagedFields([entry]))[0] ?? null;
 }
 
-/** Removes live values. Undefined if one is not found. Secret values are never included: the patch then tests the whole object's version. */
+/**
+ * Builds the patch that removes live values. Undefined if one is not found. The patch tests each value first, except in
+ * a Secret, whose values must not appear in a command: there it tests `resourceVersion`.
+ */
 export function buildRemovalPatch(snapshot: Snapshot, live: LiveObject, paths: readonly FieldPath[]): ReversiblePatch | undefined {
   const { object, kind } = snapshot;
   const fields = paths.flatMap((path) => {
@@ -152,7 +168,8 @@ export function buildRemovalPatch(snapshot: Snapshot, live: LiveObject, paths: r
   const patched = applyJsonPatch(live.object, removals);
   if ("refusal" in patched) return undefined;
   const stored = (isBuiltInKind(object) ? normalizeAsServerStores : normalizeCustomResourceMetadata)(patched.value, null, kind.type);
-  // An `add` would overwrite what somebody has written there since.
+  // The undo patch first tests that the key is still absent, since its `add` would overwrite a value that was written
+  // in the meantime.
   const testAbsence = (path: FieldPath, keys: KeyPath): readonly Value[] =>
     typeof keys.at(-1) === "string" &&
     valueAtPath(stored, path, kind.type) === undefined &&
@@ -165,7 +182,7 @@ export function buildRemovalPatch(snapshot: Snapshot, live: LiveObject, paths: r
       const parentKeys = keys.slice(0, -1);
       const emptyParent = findEmptiedParent(live.object, keys, firstFirst.slice(0, index), fields);
       return [
-        // The server drops a list or map with its last item.
+        // The server drops a list or map when its last item is removed, so the undo must recreate it first.
         ...(emptyParent === undefined
           ? []
           : [...testAbsence(path.slice(0, -1), parentKeys), createPatchOperation("add", parentKeys, emptyParent)]),

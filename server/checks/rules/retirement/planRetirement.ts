@@ -64,7 +64,10 @@ export interface WithheldField {
 
 export interface RetirementStep extends ReversiblePatch, StepEffects {
   readonly target: KubectlObjectTarget;
-  /** `merge` changes only managedFields, and the next apply deletes. `remove` deletes at once. */
+  /**
+   * `merge`: the patch changes only managedFields, and the next apply deletes the leftover fields. `remove`: the patch
+   * itself deletes them.
+   */
   readonly method: "merge" | "remove";
   /** The fields that pass to the current deployer. */
   readonly passedPaths: readonly FieldPath[];
@@ -74,7 +77,10 @@ export interface RetirementStep extends ReversiblePatch, StepEffects {
   readonly after: Snapshot;
 }
 
-/** Whether an entry is the past of this manifest: an earlier apply by this deployer or another, or a record that names nobody. */
+/**
+ * Whether an entry can be retired: it is from an earlier apply of this manifest, by this deployer or another, or it is
+ * anonymous.
+ */
 export function isRetirable(snapshot: Snapshot, entry: ManagedFieldsEntry): boolean {
   const { applier } = snapshot;
   if (!applier.decided || entry.subresource !== "" || isCurrentEntry(applier, entry)) return false;
@@ -84,7 +90,10 @@ export function isRetirable(snapshot: Snapshot, entry: ManagedFieldsEntry): bool
   return role === "own" || isMergedByKubectl || hasDeployedManifest(snapshot, entry) || isAnonymous(snapshot, entry);
 }
 
-/** A restore's entry, or `before-first-apply`. It holds everybody's fields, so it is dropped, and none of them is deleted. */
+/**
+ * Whether an entry does not identify who set its fields, like that of a backup restore or `before-first-apply`. It may
+ * hold any manager's fields, so a retirement drops the entry and deletes none of them.
+ */
 export function isAnonymous(snapshot: Snapshot, entry: ManagedFieldsEntry): boolean {
   return classifyManager(snapshot, entry).kind === "nobody";
 }
@@ -106,7 +115,8 @@ function computeRetirement(snapshot: Snapshot, entries: readonly ManagedFieldsEn
   if (!applier.decided || live.state !== "live") return { entries, withheld: [], step: undefined };
   const withheld = entries.flatMap((entry) => (isAnonymous(snapshot, entry) ? [] : findWithheldFields(snapshot, live.live, entry)));
   const giveUp = (obstacle: string): Retirement => ({ entries, withheld, step: undefined, obstacle });
-  // The entries of a simulated base are not those of any cluster.
+  // Offer no patch if the live object is simulated from a base revision, since no cluster has its managedFields
+  // entries.
   const target = isSimulated(live) ? undefined : toKubectlObjectTarget(snapshot);
   if (target === undefined) return giveUp("the live object is not known exactly enough to guard a patch");
   if (!isWholeObjectKnown(snapshot))
@@ -118,7 +128,9 @@ function computeRetirement(snapshot: Snapshot, entries: readonly ManagedFieldsEn
 /** Withholding one field can reveal the harm of another. */
 const maxPlanningRounds = 5;
 
-/** Plans a step again and again, each time without the fields that did harm in the last. */
+/**
+ * Plans a step repeatedly, each time withholding the fields that did harm in the previous round, until it does none.
+ */
 export function planHarmlessStep(
   snapshot: Snapshot,
   knownWithheld: readonly WithheldField[],
@@ -140,8 +152,9 @@ export function planHarmlessStep(
 }
 
 /**
- * The fields by which a step destroys something, removes a setting of stored data, or makes the server refuse the patch or the next apply.
- * A setting that the file states is the user's choice, and is only previewed.
+ * Lists the fields to withhold because the step would destroy something, remove a storage or retention setting, or make
+ * the server refuse the patch or the next apply. A change to a setting that the file states is the user's choice, and
+ * is only shown in the preview.
  */
 function findHarmfulFields(snapshot: Snapshot, { after, caused, removed, refusedPaths }: RetirementStep): readonly WithheldField[] {
   const isRemoved = (path: FieldPath): boolean => removed.some((other) => equalPaths(other.path, path));
@@ -162,7 +175,7 @@ function findHarmfulFields(snapshot: Snapshot, { after, caused, removed, refused
 function describeLoss(snapshot: Snapshot, { path, change, text, isDestructive }: Consequence): string {
   if (!isDestructive) return "change how its data is stored or kept";
   if (isSecretData(snapshot, path) && change?.after !== undefined) return "overwrite a Secret's value, which may have no other copy";
-  // A consequence starts with a verb in the third person.
+  // Turn "deletes …" into "delete …", to follow "would".
   return text.replace(/^(\w+)s\b/, "$1");
 }
 
@@ -188,7 +201,11 @@ interface StepRequest extends Pick<Retirement, "entries" | "withheld"> {
   readonly target: KubectlObjectTarget;
 }
 
-/** A path of another apiVersion passes if the manifest's version has it too. Otherwise it is withheld, so no field loses its manager. */
+/**
+ * Plans the patch that moves the old entries' fields into the applier's entry. From an entry at another apiVersion,
+ * only the paths that also exist in the manifest's version move. The others are in `withheld`, so that no field loses
+ * its manager.
+ */
 function planMerge({ snapshot, applier, target, entries, withheld }: StepRequest): RetirementStep | undefined {
   const { object, policy } = snapshot;
   const ownEntry = target.live.managedFields.find((entry) => isCurrentEntry(applier, entry));
@@ -197,11 +214,13 @@ function planMerge({ snapshot, applier, target, entries, withheld }: StepRequest
   let passedFields = emptySet;
   for (const entry of entries) {
     if (isAnonymous(snapshot, entry)) {
-      // Without an entry of the applier, the object would have none, and the first apply must be forced instead.
+      // Drop an anonymous entry only if the applier has an entry. Otherwise the object could be left without
+      // managedFields, and the first apply must be forced instead.
       if (ownEntry !== undefined) changes.push({ before: entry });
       continue;
     }
-    // Whether the deployer sends a tracking label that it does not own yet is not known, so neither is what becomes of it.
+    // Leave with the old entry those tracking labels of this deployer that it does not own yet. Whether it sends them
+    // is unknown, so the effect of the next apply on them cannot be predicted.
     const uncertainLabels = [...iteratePaths(entry.fields)].filter(
       (path) => ownEntry !== undefined && !has(ownEntry.fields, path) && isOwnTrackingKey(applier.manager, path),
     );
@@ -220,7 +239,7 @@ function planMerge({ snapshot, applier, target, entries, withheld }: StepRequest
   const patch = buildEntryPatch(snapshot, target.live, changes);
   const outcome = patch && simulatePatch(snapshot, { kind: "jsonPatch", operations: patch.operations });
   if (patch === undefined || outcome === undefined) return undefined;
-  // The merged entry has more than the file, which would suggest a partial file.
+  // The merged entry owns more fields than the file has. Keep that from being read as a sign that the file is partial.
   const after = { ...outcome.after, applier: { ...applier, partial: false } };
   const passedPaths = [...iteratePaths(leaves(passedFields))];
   return { ...patch, ...outcome, ...predictStepEffects(snapshot, after), target, method: "merge", passedPaths, after };
@@ -230,12 +249,18 @@ function planMerge({ snapshot, applier, target, entries, withheld }: StepRequest
   }
 }
 
-/** An entry holds a Secret's key under `stringData` if it was applied there. */
+/**
+ * The paths under which an entry may own a field: a Secret's key is recorded under `stringData` if it was applied
+ * there.
+ */
 function listOwnedSpellings(snapshot: Snapshot, path: FieldPath): readonly FieldPath[] {
   return isSecretData(snapshot, path) ? [path, [field("stringData"), ...path.slice(1)]] : [path];
 }
 
-/** An apply deletes a field only if it deletes the alias too, which may have no manager. */
+/**
+ * Finds the deprecated aliases of the passed leftovers, such as `serviceAccount` for `serviceAccountName`. The applier
+ * must own an alias too, or the server would restore the deleted field from it.
+ */
 function findAliasesToDelete(snapshot: Snapshot, passedFields: FieldSet): FieldSet {
   const leftovers = findDeployerLeftovers(snapshot).filter(({ path }) => has(passedFields, path));
   return fieldSetFromPaths(leftovers.map(({ path }) => findDeprecatedAlias(snapshot, path)).filter((alias) => alias !== undefined));

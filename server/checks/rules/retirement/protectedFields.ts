@@ -1,4 +1,7 @@
-/** The fields that no command of ours removes, or hands to a deployer whose file lacks them. */
+/**
+ * The fields that no offered command may remove, or hand over to a deployer whose file lacks them, such as finalizers
+ * and Secret keys.
+ */
 import { type FieldPath, fieldPath, isAtOrBelow } from "../../../../shared/fieldpath/pathElement.ts";
 import { printPath } from "../../../../shared/fieldpath/printPath.ts";
 import { deletesClaims } from "../../../../shared/ownership/data/judgeDeletion.ts";

@@ -14,13 +14,19 @@ import { capitalize, formatCount, formatList, pluralize, truncate } from "../../
 import type { Consequence } from "../../resolutions/consequences.ts";
 import type { Retirement, RetirementStep } from "./planRetirement.ts";
 
-/** A deployer's name in a sentence. Flux has two controllers, so its display name would not say which one is meant. */
+/**
+ * Names a former deployer. If it is the same tool as the current one, as with Flux's kustomize-controller and
+ * helm-controller, uses the field manager's name to tell them apart.
+ */
 export function nameFormerDeployer({ names, policy }: Snapshot, owner: ManagedFieldsEntry): string {
   const name = getManagerDisplayName(owner, names);
   return name === policy?.tool ? owner.manager : name;
 }
 
-/** Names the other deployers of a retirement. Undefined if its entries are the applier's own past, or nobody's. */
+/**
+ * Names the other deployers of a retirement. Undefined if all its entries are the applier's own old entries or
+ * anonymous.
+ */
 export function nameRetiredDeployers(snapshot: Snapshot, retirement: Retirement): string | undefined {
   const names = listRetiredDeployers(snapshot, retirement);
   return names.length === 0 ? undefined : formatList(names);
@@ -31,12 +37,14 @@ function listRetiredDeployers(snapshot: Snapshot, { entries }: Retirement): read
   return [...new Set(names)];
 }
 
-/** The cure for a finding that old entries cause. Undefined if there is no command. */
+/**
+ * The advice and command for a finding that old managedFields entries cause. Undefined if the retirement has no step.
+ */
 export function adviseRetirement(snapshot: Snapshot, retirement: Retirement): Advice | undefined {
   const { step } = retirement;
   if (step === undefined) return undefined;
   const deployerNames = nameRetiredDeployers(snapshot, retirement);
-  // Tracking labels go with every retirement, and are listed only in the preview.
+  // Every retirement removes the old deployer's tracking labels, so only the preview lists them.
   const removals = describeRemovals(
     snapshot,
     step.removed.filter(({ path }) => !isTrackingField(snapshot, path)),
@@ -66,7 +74,7 @@ function isTrackingField({ object }: Snapshot, path: RemovedField["path"]): bool
   return isDeployerMetadata(path) || (object.kind !== "Secret" && isBookkeepingField(path));
 }
 
-/** Linux refuses an argument of 128 KiB. */
+/** Stays below Linux's limit of 128 KiB for one argument. */
 export const maxCommandLength = 100_000;
 
 /** All conflicts with an entry share one command, which is then simulated once. */
@@ -158,7 +166,10 @@ function describeConsequences(subject: string, consequences: readonly Consequenc
   ];
 }
 
-/** The units that may still deploy the object. A tool that keeps its state outside the cluster always may. */
+/**
+ * Lists the former deployers' units that may still deploy the object. Terraform and Pulumi are always listed, because
+ * their state is outside the cluster and cannot be checked.
+ */
 function listOtherUnits(snapshot: Snapshot, { entries }: Retirement): readonly RetirableUnit[] {
   const managers = entries.filter((entry) => getManagerRole(snapshot, entry) === "deployer");
   const knownUnits = (snapshot.otherUnits ?? []).filter((unit) => managers.some(({ manager }) => unit.managers.includes(manager)));

@@ -23,7 +23,10 @@ export interface StepEffects {
   readonly ofNextApply: readonly Consequence[] | undefined;
   /** The fields for which the next apply still fails, unless it is forced. */
   readonly conflictPaths: readonly FieldPath[];
-  /** Those of all consequences that the next apply would not have without the patch. */
+  /**
+   * The consequences that the patch causes: `immediate`, and those of `ofNextApply` that would not occur without the
+   * patch.
+   */
   readonly caused: readonly Consequence[];
   /** Those of `caused` that delete or reset a field which the file lacks. */
   readonly removed: readonly RemovedField[];
@@ -38,7 +41,10 @@ export function predictStepEffects(before: Snapshot, after: Snapshot): StepEffec
   return { immediate, ofNextApply, conflictPaths, caused, removed: listRemovals(before, after, caused) };
 }
 
-/** A deprecated alias only repeats the change of its field. */
+/**
+ * Lists the consequences, except for deprecated aliases such as `serviceAccount`, which only repeat the change of their
+ * field.
+ */
 function listDifferences(snapshot: Snapshot, objectAfter: Value | undefined): readonly Consequence[] | undefined {
   if (objectAfter === undefined) return undefined;
   const consequences = listConsequences(snapshot, objectAfter);
@@ -61,7 +67,10 @@ function listBlockingConflicts(snapshot: Snapshot): ReturnType<typeof predict>["
   return verdict === "conflict" ? conflicts : [];
 }
 
-/** The apply that gets through: it leaves out what the server refuses, and has the live value of each field that conflicts. */
+/**
+ * Changes the manifest so that its apply succeeds: drops the fields that the server refuses, and gives each conflicting
+ * field its live value.
+ */
 function withoutFailures(givenSnapshot: Snapshot): Snapshot {
   const snapshot = (predict(givenSnapshot).verdict === "refused" ? dropRefusedFields(givenSnapshot) : undefined) ?? givenSnapshot;
   const { object, kind } = snapshot;

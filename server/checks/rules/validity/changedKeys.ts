@@ -37,7 +37,10 @@ export interface ChangedKey {
   readonly failsApply: boolean;
 }
 
-/** Only pairs that are unambiguous in both directions. */
+/**
+ * Pairs the live items that were edited by hand with the file's items. Drops a pair if either of its items also matches
+ * another.
+ */
 export const findChangedKeys: (snapshot: Snapshot) => readonly ChangedKey[] = memoize((snapshot) => {
   const liveItems = findLeftovers(snapshot).filter(
     ({ role, fate, path }) => role === "hand" && fate === "stays" && path.at(-1)?.kind === "key",
@@ -50,9 +53,9 @@ export const findChangedKeys: (snapshot: Snapshot) => readonly ChangedKey[] = me
   );
 });
 
-/** The change at or above `path`, which may be in the file's item or in the live one. */
+/** Finds the changed key whose item contains `path`, under either the file's key or the live key. */
 export function findChangedKey(snapshot: Snapshot, path: FieldPath): ChangedKey | undefined {
-  // Flux would take over the live item and delete it, but its dry run fails first.
+  // Use the snapshot of Flux's dry run if that fails: Flux then never gets to adopt and delete the live item.
   return findChangedKeys(getDecisiveSnapshot(snapshot)).find(
     (change) => isAtOrBelow(path, change.path) || isAtOrBelow(path, change.liveItem.path),
   );
@@ -60,7 +63,10 @@ export function findChangedKey(snapshot: Snapshot, path: FieldPath): ChangedKey 
 
 type FileItem = ReturnType<typeof listItemsOnlyInManifest>[number];
 
-/** Two items are one if they cannot exist together, or if the file's has a name and differs only in its key. */
+/**
+ * Pairs a live item with an item of the file if the server refuses the two together, as with two ports of one name, or
+ * if the file's item has a name and differs only in its merge key.
+ */
 function pairItems(snapshot: Snapshot, liveItem: Leftover, { path, value, keys }: FileItem): ChangedKey | undefined {
   if (isNewInFile(snapshot, path) || hasPlaceholderAtOrBelow(snapshot.object, path, snapshot.kind.type)) return undefined;
   const failsApply = findInvalidFields(snapshot).some(

@@ -26,7 +26,7 @@ export const claimCannotGrow: Rule = {
     const { from, to, className, obstacle } = growth;
     const reason = describeObstacle(growth);
     if (!isGrowthRefused(growth)) {
-      // A note must not hide the finding of a quota at the same field.
+      // A field has only one finding, so skip this note if `pod-resources` reports a quota on the same field.
       if (findQuotaRefusals(getDecisiveSnapshot(snapshot)).length > 0) return;
       report({ path: claimSizePath, severity: "information", verdict: "note", detail: `The claim can grow only if ${reason}` });
       return;

@@ -70,7 +70,10 @@ function describeImmutableChangeOutcome(snapshot: Snapshot, change: ImmutableFie
 /** Begins the `detail` of a failure that `mayBeDeletedJob` puts in doubt. */
 export const deletedJobCondition = "unless the Job is gone by now";
 
-/** Without a cluster, the base stands for what exists. A Job that nothing keeps in place has often been run once and deleted. */
+/**
+ * Whether a Job that exists only in the simulated base revision may be gone from the real cluster. That is common if it
+ * has a TTL, or if no deployer would recreate it.
+ */
 function mayBeDeletedJob({ live, object, policy }: Snapshot): boolean {
   return (
     isSimulated(live) &&

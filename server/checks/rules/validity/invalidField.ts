@@ -53,7 +53,10 @@ export const invalidField: Rule = {
   },
 };
 
-/** Adding the missing field would undo the user's removal of the whole item, so the cure is to release the rest of it. */
+/**
+ * Explains a required field that is missing because the user removed a whole list item while another manager keeps a
+ * part of it. Adding the field would undo the removal, so the advice is to remove that part too.
+ */
 function explainHalfRemovedItem(
   snapshot: Snapshot,
   { path, problem }: InvalidField,

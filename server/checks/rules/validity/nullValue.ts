@@ -67,7 +67,10 @@ export const nullValue: Rule = {
   },
 };
 
-/** In Helm values, null removes a default of the chart, but only if it reaches the stored Application. */
+/**
+ * Lists the nulls in an Argo CD Application's `valuesObject` that the apply drops. A null there removes a default of
+ * the chart, but only if it is stored.
+ */
 function listLostValuesNulls({ object, kind }: Snapshot, predictedObject: Value): readonly FieldPath[] {
   if (object.kind !== "Application" || !object.apiVersion.startsWith("argoproj.io/")) return [];
   const listNulls = (value: Value, type: SchemaType | undefined, path: FieldPath): readonly FieldPath[] =>
@@ -108,7 +111,10 @@ function listOtherOwnersOfSubfields({ live, applier, kind, object }: Snapshot, p
   return descendantOwners.map(({ entry }) => entry).filter((entry) => !isApplyEntryOf(applier.manager, entry) && entry !== applierEntry);
 }
 
-/** A quick test that spares most manifests the search with their schema. */
+/**
+ * Whether the value contains a null or an empty list or map. This quick test lets most manifests skip the slower
+ * `findEmptyFields`.
+ */
 function hasEmptyValue(value: Value): boolean {
   if (!isCollection(value)) return value === null;
   for (const child of value.values()) if (hasEmptyValue(child)) return true;

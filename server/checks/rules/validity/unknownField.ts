@@ -57,7 +57,10 @@ export const unknownField: Rule = {
   },
 };
 
-/** A few kinds do have such fields, as OpenShift's Template has `labels`. The live object shows that. */
+/**
+ * Lists metadata keys such as `labels` at the top level of a kind without a schema. Some kinds do have them there, such
+ * as OpenShift's Template, so a key that the live object also has is not listed.
+ */
 function listStrayMetadataKeys({ kind, object, live }: Snapshot): readonly string[] {
   if (kind.schemaSource !== "deduced" || object.kind === "Template" || valueAt(object.value, "metadata") === undefined) return [];
   const isStray = (key: string): boolean =>
