@@ -15,10 +15,16 @@ export interface InputRequest {
   readonly written: LocatedValue | undefined;
 }
 
-/** With more, as for a component that every namespace includes, building them all would cost too much. */
+/**
+ * If more units than this provide an object, as with a component that every namespace includes, none is built: it would
+ * take too long.
+ */
 const maxProviders = 16;
 
-/** Lists the units whose builds decide what the object holds. There are none if it is applied as it is written. */
+/**
+ * Lists the units that must be built to learn the object's content. Empty if the object is applied as it is written in
+ * its file.
+ */
 export function listProviders(
   unit: ApplyUnit,
   { kind, name, written }: InputRequest,

@@ -1,4 +1,7 @@
-/** Keeps a render failure certain only if it does not come from this checkout. */
+/**
+ * Checks that a render failure would also occur in the real deployment. It is marked as uncertain if this checkout may
+ * be the cause, as with a submodule that is not checked out or a file that Git ignores.
+ */
 import path from "node:path";
 import { nameContainsPlaceholder } from "../../../shared/manifest/placeholders.ts";
 import { isWithin, listMissingSubmodules, mayBeMissingOnlyHere, readTextWithin, toSlashes } from "../../io/files/public.ts";
@@ -14,7 +17,10 @@ interface FailureContext {
 
 const hasPlaceholder = (name: string): boolean => name.includes("$") || nameContainsPlaceholder(name);
 
-/** Also adds the text of the file at which a certain failure is reported, since a refused rendering may have none. */
+/**
+ * Returns the rendering with its doubtful failures marked as uncertain. Also adds the text of the file at which a
+ * certain failure is reported, since a refused rendering may have no files.
+ */
 export async function confirmFailures(rendering: Rendering, { root, open, isSourceUncertain }: FailureContext): Promise<Rendering> {
   const { refusal, leftOut } = rendering;
   if (![refusal, ...(leftOut ?? [])].some((problem) => problem?.failure !== undefined)) return rendering;

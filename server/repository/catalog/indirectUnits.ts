@@ -193,7 +193,7 @@ export function createIndirectUnitDiscovery(
       if (file === undefined) continue;
       const { apiVersion, kind } = generation.resource;
       const listedObjects = await listLiveObjects(file, generation.resource);
-      // Saved objects that a generator owns stand in for a cluster that lists none.
+      // If the cluster lists no such objects, use the saved live objects that a generator owns instead.
       const isGenerated = (object: Value): boolean =>
         stringAt(object, "kind") === kind && listAt(object, "metadata", "ownerReferences").length > 0;
       for (const object of listedObjects.length > 0 ? listedObjects : files.findSavedMentioning(apiVersion).filter(isGenerated)) {

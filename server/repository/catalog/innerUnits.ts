@@ -38,18 +38,24 @@ export function findInnerUnits(files: WorkspaceFiles, file: string, units: reado
   });
 }
 
-/** Whether an included overlay is a unit of its own, or the test by which its live objects decide that. */
+/**
+ * Decides whether an overlay that others include is also a unit of its own. If only the cluster can tell, returns a
+ * function that decides from the overlay's live objects.
+ */
 export async function judgeInnerUnit(
   inner: InnerUnit,
   render: (unit: ApplyUnit) => Promise<Rendering>,
 ): Promise<boolean | ((objects: readonly ObjectInCluster[]) => boolean)> {
   const includerRenderings = await Promise.all(inner.includers.map(render));
-  // If the overlay is what breaks its includers, they report it.
+  // If the overlay itself fails to build, it is no unit of its own: the overlays that include it report the failure.
   if (replacesIncluders(inner, includerRenderings)) return (await render(inner.unit)).refusal === undefined;
   return inner.isRenamed && ((objects) => isAppliedAlone(inner, objects, includerRenderings));
 }
 
-/** Whether an overlay is checked alone because nothing that includes it can be built. A base is not: it may be incomplete without them. */
+/**
+ * Whether an overlay is checked on its own because none of the overlays that include it can be built. That holds for an
+ * environment's overlay, and for one that they include unchanged. Any other base may be incomplete without them.
+ */
 function replacesIncluders({ isEnvironment, isPassedOn }: InnerOverlay, includerRenderings: readonly Rendering[]): boolean {
   return includerRenderings.every(
     ({ refusal }) => refusal !== undefined && (isPassedOn || (isEnvironment && ["broken", "failed"].includes(refusal.code))),
@@ -62,8 +68,9 @@ export interface ObjectInCluster {
 }
 
 /**
- * Whether the cluster has an object of the overlay that none of its includers renders. An environment's object that may not be read counts
- * too, so that it is reported as not checked. An object without a namespace is often shared, and proves nothing.
+ * Whether the cluster has an object of the overlay that none of its includers renders. For an environment overlay, an
+ * object that the user may not read counts too, so that it is reported as not checked. An object without a namespace
+ * does not count, since several overlays often share it.
  */
 function isAppliedAlone(overlay: InnerOverlay, objects: readonly ObjectInCluster[], includerRenderings: readonly Rendering[]): boolean {
   // An includer that cannot be built may be the one that puts the objects into the context's namespace.

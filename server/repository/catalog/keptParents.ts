@@ -23,7 +23,10 @@ export interface KeptParents {
   has(unit: ApplyUnit): boolean;
   /** Call when anything but an open text may have changed: the disk, the cluster, a download or a setting. */
   clear(): void;
-  /** Call when only the cluster may have changed. A Flux Kustomization that a file declares does not depend on it. */
+  /**
+   * Call when only the cluster may have changed. Keeps the renderings of Flux Kustomizations that are declared in
+   * files, which do not depend on the cluster.
+   */
   clearClusterDependent(): void;
 }
 
@@ -41,7 +44,8 @@ export function createKeptParents(index: Pick<WorkspaceFiles["index"], "findFile
     const editedFiles = [...new Set([...before.keys(), ...after.keys()])].filter(
       (file) => before.get(file) !== after.get(file) && (before.get(file) ?? rendering.files.get(file)) !== after.get(file),
     );
-    // A failed build and a generator do not tell which files they have read.
+    // A failed build and an ApplicationSet's generator do not record which files they read, so any edit invalidates
+    // them.
     if (rendering.refusal !== undefined || unit.deployer?.generatedBy !== undefined) return editedFiles.length === 0;
     // A unit finds its variables and sources by name, so an edit can supply one from a file that the unit has not read.
     const suppliers = [...(referencedObjects?.keys() ?? [])].flatMap((reference) => {

@@ -1,6 +1,6 @@
 /**
- * A generator such as `clusters` leaves an Application's name or destination unknown, although its sources are known. Such a template stands
- * for the live Applications with those sources, which supply what it lacks.
+ * Whether a generated Application still has `{{ }}` in its name or destination, as after a `clusters` generator. Its
+ * sources are known, so it is matched to the live Applications with those sources, which supply the missing values.
  */
 import { isMap, listAt, stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
 import type { ApplyDeclaration } from "../../io/files/public.ts";
@@ -22,7 +22,10 @@ function describeSources(application: Value | undefined): string {
   return JSON.stringify([folders, stringAt(application, "spec", "destination", "namespace")]);
 }
 
-/** Takes the spec from the template, so that an edit of it counts, and all else from the live object. */
+/**
+ * Returns the live Application with the template's spec, so that edits of the template are checked. Strings that still
+ * have `{{ }}` keep their live values.
+ */
 export function fillTemplate(template: Value, live: Value): Value {
   const fill = (value: Value, liveValue: Value | undefined): Value => {
     if (isMap(value)) return new Map([...value].map(([key, child]) => [key, fill(child, valueAt(liveValue, key))]));

@@ -15,7 +15,10 @@ export type ListLiveObjects = (file: string, resource: ListableCustomResource) =
 export interface UnitRenderContext extends RenderContext {
   /** Keeps the parents' renderings beyond one run. */
   readonly parents?: KeptParents | undefined;
-  /** Set while a unit is built for the values that it gives another. It takes its own as they are written, which ends any cycle. */
+  /**
+   * Set while a unit is built only to supply a ConfigMap or Secret to another unit. It then reads its own inputs as
+   * written, without building their providers, which prevents cycles.
+   */
   readonly isProviding?: true;
 }
 
@@ -31,7 +34,10 @@ export interface UnitCatalog {
    * after refreshing the index.
    */
   discover(context: DiscoveryContext): Promise<boolean>;
-  /** Finds the cluster's only release of a chart. The request's name stands in for that of a packed or remote chart. */
+  /**
+   * Finds the cluster's only release of a chart. For a packed or remote chart, the request's name is used as the
+   * chart's name.
+   */
   findOnlyRelease(request: ReleaseRequest, context: UnitRenderContext): Promise<HelmRelease | undefined>;
   /** Returns one unavailable unit for each path at which the index stopped at a limit. */
   findUnindexedUnits(): readonly ApplyUnit[];

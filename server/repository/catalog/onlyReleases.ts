@@ -29,7 +29,10 @@ export interface OnlyReleaseFinder extends Pick<UnitCatalog, "findOnlyRelease"> 
 interface ChartDescription {
   readonly name: string;
   readonly dependencyNames: readonly string[];
-  /** Whether its helpers write the chart label, which a release of it would then have. */
+  /**
+   * Whether the chart's `_helpers.tpl` writes the `helm.sh/chart` label, so that any release of the chart would have
+   * that label.
+   */
   readonly hasLabel: boolean;
 }
 
@@ -69,7 +72,10 @@ export function createOnlyReleaseFinder(
     };
   }
 
-  /** Undefined if that cannot be told. */
+  /**
+   * Whether the chart, rendered under the release's name, produces that release's objects. Undefined if the chart fails
+   * to render or the limit on trial renders is reached.
+   */
   async function rendersRelease(request: ReleaseRequest, chartName: string, release: InstalledRelease, context: UnitRenderContext) {
     const unit = toUnit({ ...request, name: release.name, namespace: release.namespace, isOnlyInCluster: true });
     if (!trialResults.has(unit.id) && trialCount++ < maxTrialsPerDiscovery) {
@@ -102,19 +108,26 @@ export function createOnlyReleaseFinder(
     const chart = await describeChart(request);
     const [release, rival] = await listCandidates(request, chart, releases, context);
     if (release === undefined || rival !== undefined) return undefined;
-    // With the label of a chart that is no dependency, it is the release of a parent chart.
+    // If the release also has the label of a chart that is not one of this chart's dependencies, it belongs to a parent
+    // chart.
     if (listChartNames(release).some((name) => name !== chart.name && !chart.dependencyNames.includes(name))) return undefined;
     return (await isUpgradedByController(unit, release)) ? undefined : { name: release.name, namespace: release.namespace };
   }
 
-  /** A controller takes the chart and its values from elsewhere, so the helm command would predict another upgrade. */
+  /**
+   * Whether Flux's helm-controller manages the release. It takes the chart and values from its HelmRelease, so a
+   * prediction for the helm command would be wrong.
+   */
   async function isUpgradedByController(unit: ApplyUnit, release: InstalledRelease): Promise<boolean> {
     const [key] = release.objects;
     const object = key && (await getChartTargets()?.readLookup(unit, release, { ...key, namespace: key.namespace ?? "" }));
     return object !== undefined && findReleaseStorageNamespace(object) !== undefined;
   }
 
-  /** A subchart is deployed with its parent. */
+  /**
+   * Returns the top-level chart that contains `chart` in its `charts/` folder, or else `chart`. A subchart is deployed
+   * with its parent.
+   */
   async function findOutermostChart(chart: string): Promise<string> {
     const parent = path.dirname(path.dirname(chart));
     const mayBeSubchart = path.basename(path.dirname(chart)) === "charts" && findRoot(parent) !== undefined;
@@ -150,8 +163,9 @@ function listChartNames({ chartLabels }: InstalledRelease): readonly string[] {
 }
 
 /**
- * Whether a release without a chart label has the objects that the chart renders for it. Most charts name an object after its release, so
- * such a name counts only if the release is named after the chart. Under the chart's very name, the same kinds are enough.
+ * Whether a release without a chart label has the objects that the chart renders for it. Nearly any chart names an
+ * object after its release, so such a match counts only if the release's name contains the chart's. If the two names
+ * are equal, matching kinds are enough.
  */
 function hasObjectsOfChart({ name, objects }: InstalledRelease, chartName: string, renderedKeys: InstalledRelease["objects"]): boolean {
   const sharedKeys = objects.filter((key) => renderedKeys.some((rendered) => rendered.kind === key.kind && rendered.name === key.name));

@@ -78,7 +78,10 @@ export interface RenderedUnit {
   readonly omittedObjectCount?: number;
   /** Returns the names of the other units that also use `file`, one of this unit's inputs. */
   listOtherUnitNamesUsing(file: string): readonly string[];
-  /** Whether an overlay that no deployer applies also includes `file`. Beside a deployer, such an overlay does not count as a unit. */
+  /**
+   * Whether `file` is also included by an overlay that no deployer applies. Such an overlay is not listed as a unit of
+   * a file that a deployer applies.
+   */
   isUsedByUndeployedOverlay(file: string): boolean;
   /** Renders the whole unit again, to try an edit before it is offered. */
   renderEdited(edits: UnitEdits): Promise<RenderedUnit>;
@@ -88,7 +91,10 @@ export interface RenderedUnit {
   readonly chosen?: string;
 }
 
-/** Whether a release that nobody named was rendered with the chart's defaults, although it may have values of its own. */
+/**
+ * Whether a release that was found only in the cluster was rendered with the chart's defaults, because its stored
+ * values were not read.
+ */
 export function hasGuessedValues({
   release,
   rendering,

@@ -1,4 +1,7 @@
-/** Finds the objects that a deployer must read from the cluster, and that no other unit is known to put there. */
+/**
+ * Finds the objects that a deployer needs in the cluster, such as a ConfigMap in `substituteFrom`, and that no other
+ * unit is known to create.
+ */
 import path from "node:path";
 import { stringAt, valueAt } from "../../../shared/fieldpath/value.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";
@@ -37,7 +40,10 @@ export function listRequiredObjects(
           formatKindAndName(value) === `${kind} ${name}` && (stringAt(value, "metadata", "namespace") ?? namespace) === namespace,
       ),
     );
-  /** What an ancestor builds is known, so one of its files counts only if a controller makes the object from it. */
+  /**
+   * Whether another unit applies the file to this cluster. An ancestor's output was already searched, so its file
+   * counts only if a controller creates the object from it, as from a SealedSecret.
+   */
   const isAppliedToSameCluster = (file: string, isForController: boolean): boolean =>
     finder.findAllUnitsUsing(file).some((user) => {
       if (ancestors.some((ancestor) => ancestor.unit.id === user.id)) return isForController;
@@ -65,7 +71,10 @@ export function listRequiredObjects(
   });
 }
 
-/** The units, by ID, that apply a unit's deployer object, and those that apply theirs. A unit has a `parent` only if that changes the object. */
+/**
+ * The units, by ID, that apply a unit's deployer object, directly or indirectly. `parent` alone is not enough, because
+ * it is set only if the applying unit's build changes that object.
+ */
 export function listAppliers(unit: ApplyUnit, finder: UnitFinder): ReadonlyMap<string, ApplyUnit> {
   const units = new Map([[unit.id, unit]]);
   for (const { parent, declaration } of units.values())

@@ -44,7 +44,7 @@ export interface UnitFinder extends Pick<UnitCatalog, "findUnitsUsing" | "findAl
   bindDeclarationToUnit(declaration: ApplyDeclaration, unit: ApplyUnit): void;
 }
 
-/** No values file is known for a release that only the cluster shows. */
+/** A release that was found only in the cluster, and so has no known values files. */
 type DiscoveredRelease = ReleaseRequest & { readonly values: readonly never[] };
 
 /** Limits on the number and nesting of units, which multiply when deployer objects apply each other. */

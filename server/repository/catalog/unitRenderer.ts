@@ -156,7 +156,8 @@ export function createUnitRenderer(
 
     async function renderFromDeployerObject(writtenObject: LocatedValue | undefined): Promise<RenderOutcome> {
       const commit = unit.deployer?.commit;
-      // The stored spec of a generated object is not that of the generator, which declares it.
+      // For a generated Application, `commit.spec` is the Application's spec, while the declaring object is its
+      // ApplicationSet. So the spec is replaced only after generation.
       const isGenerated = writtenDeclaration.deployer?.generatedBy !== undefined;
       const object = isGenerated ? writtenObject : withField(writtenObject, "spec", commit?.spec);
       const declarations =
@@ -165,7 +166,7 @@ export function createUnitRenderer(
       const declared = declarations?.find(({ variant }) => variant === writtenDeclaration.variant);
       const declaration = declared && isGenerated ? withGeneratedSpec(declared, commit?.spec) : declared;
       const discovery = declaration && unitDiscoveries.find((candidate) => candidate.canRender(declaration));
-      // An overlay deletes the object, so it applies nothing.
+      // If an overlay has deleted the deployer object, the unit applies nothing.
       if (!object || !declaration || !discovery) return { unit, rendering: { objects: [], files: new Map(), mayBeIncomplete: true } };
       const ignoreList = findDeployer({ controller: declaration.deployer })?.ignoreList;
       const getName = (name: string): string => getRepositoryRelativeName(name, files.getWorkspaceScope().repositoryRoots);
@@ -288,7 +289,8 @@ export function createUnitRenderer(
       ...(release && { release }),
       rendering: texts.size === 0 ? rendering : { ...rendering, files: new Map([...texts, ...rendering.files]), outside: outsideFiles },
       listOtherUnitNamesUsing(file) {
-        // The only unit that applies the deployer object is a parent, even if it builds nothing into it.
+        // If exactly one unit applies the deployer object, treat it as a parent rather than another user, even if it
+        // does not change the object.
         const appliers = unit.declaration === undefined ? [] : finder.findAllUnitsUsing(unit.declaredAt.file);
         const ownIds = new Set([...listUnitAndAncestors(unit), ...(appliers.length === 1 ? appliers : [])].map(({ id }) => id));
         return [...new Set(nameUnitsApart(finder.findAllUnitsUsing(file)).flatMap(({ id, name }) => (ownIds.has(id) ? [] : name)))];
@@ -319,7 +321,10 @@ export function createUnitRenderer(
     return Promise.all(listUnitAndAncestors(parent).map((ancestor) => renderParent(ancestor, context)));
   }
 
-  /** A copy of the texts makes a run of its own. */
+  /**
+   * Copies the open texts once per run. `getRunCache` is keyed by the map's identity, so the copy starts a separate
+   * run.
+   */
   const copyTexts = memoize((open: ReadonlyMap<string, string>) => new Map(open));
 
   /** Renders a unit once for all that take values from it. */
@@ -328,7 +333,8 @@ export function createUnitRenderer(
     return getOrCompute(getRunCache(open ?? context).providers, provider.id, () => {
       const renderedIds = new Set(listUnitAndAncestors(consumer.parent).map(({ id }) => id));
       const hasRenderedAncestors = open !== undefined && (provider.parent === undefined || renderedIds.has(provider.parent.id));
-      // In this run, any other ancestor may be waiting for the provider's values.
+      // Render in a separate run unless the provider's ancestors are already rendered. In this run, one of them may be
+      // waiting for the provider, which would deadlock.
       const ownRun = hasRenderedAncestors ? {} : { open: open === undefined ? new Map() : copyTexts(open), parents: undefined };
       return render(provider, { ...context, ...ownRun, isProviding: true, ...(context.trace && { trace: "fields" }) });
     });
@@ -346,7 +352,7 @@ export function createUnitRenderer(
 
   return async (unit, givenContext) => {
     const context = { ...defaults, ...givenContext };
-    // A view of the commit can give the unit another spec than its children were found with.
+    // A `CommitView` can change the unit's spec, so the rendering that is cached for its children does not apply.
     if (unit.deployer?.commit !== undefined) return render(unit, context);
     if (context.parents?.has(unit) || getRunCache(context.open ?? context).parents.has(unit.id)) return renderParent(unit, context);
     const rendered = await render(unit, context);
@@ -356,7 +362,10 @@ export function createUnitRenderer(
   };
 }
 
-/** Records the objects that a deployer looks up, and gives it them as a view of the commit has them. */
+/**
+ * Wraps `findObject` to record the objects that a deployer looks up, and to return them in the state that the
+ * `CommitView` gives them.
+ */
 function withLookups(workspace: UnitWorkspace, anchor: LocatedValue, record: RenderRecord, commit: CommitView = {}): UnitWorkspace {
   return {
     ...workspace,

@@ -83,7 +83,8 @@ export function createUnitWorkspace(record: RenderRecord, inputs: UnitWorkspaceI
   }
 
   async function readText(file: string, scope: ReadScope, field?: LocatedValue): Promise<string | undefined> {
-    // The user's own tools follow links, so a text that the user has given counts, wherever it came from.
+    // For the user's own tools, which follow symbolic links, a text that the user supplied needs no read check. For a
+    // deployer that reads from Git it does.
     const isGiven = scope.gitSource === undefined && open.has(file) && isWithin(file, scope.root);
     if (!isGiven && !(await mayRead(file, scope, field))) return undefined;
     const text =
@@ -141,7 +142,8 @@ export function createUnitWorkspace(record: RenderRecord, inputs: UnitWorkspaceI
       record.gitSource = {
         ...source,
         isIgnored: lacksIgnored && !record.isSourceUncertain ? revisions.isIgnored : undefined,
-        // A download or a pinned revision is no working tree, and has the committed bytes already.
+        // A download or a pinned revision already has the committed line endings. Only files in the working tree may
+        // have been converted.
         findCrlfHandling: async (file) => (isWithin(file, repository.top) ? revisions.findCrlfHandling(file) : "kept"),
       };
     },
@@ -178,7 +180,8 @@ export function createUnitWorkspace(record: RenderRecord, inputs: UnitWorkspaceI
         const builtObject = rendering.objects.find(({ value }) => matches(value));
         if (builtObject === undefined) return [];
         recordSourceTexts(builtObject, rendering, texts);
-        // An edit may make a patch set a field that it does not set yet.
+        // Also record the provider's kustomizations and patches as inputs, since an edit can make one of them set a
+        // field of this object.
         for (const [file, text] of rendering.files)
           if (kustomizationNames.includes(path.basename(file)) || files.index.isFragment(file)) texts.set(file, text);
         return toLocatedValue(builtObject, rendering.files);

@@ -14,7 +14,10 @@ export interface SequenceStep extends Pick<ApplyStep, "object" | "role" | "getLi
 
 export interface ApplySequence {
   readonly operation: FindingStatement["operation"];
-  /** If the tool sends `later` only once the pods of `step` have run: how to send it first. */
+  /**
+   * If the tool sends `later` only after the pods of `step` have run, returns advice on how to send `later` first.
+   * Otherwise undefined.
+   */
   findWait(step: SequenceStep, later: SequenceStep): string | undefined;
   deletesFirst(removal: SequenceStep, step: SequenceStep): boolean;
 }
@@ -22,7 +25,8 @@ export interface ApplySequence {
 /** Helm runs one hook at a time, by weight and then by name. It waits for a Job or Pod. Counterpart in Go: `execHook`. */
 export function createHelmSequence(steps: readonly SequenceStep[]): ApplySequence {
   const readEvents = ({ facts }: SequenceStep): string => stringAt(facts.annotations, hookAnnotation)?.toLowerCase() ?? "";
-  // A rendering has only the hooks of its own operation.
+  // A rendering has only the hooks of the operation that it was made for, so a hook without an upgrade event means an
+  // install.
   const isInstall =
     steps.some((step) => step.role === "hook" && !readEvents(step).includes("upgrade")) ||
     steps.every((step) => (step.role === "hook" ? readEvents(step).includes("install") : step.getLiveObject() === undefined));
@@ -35,11 +39,12 @@ export function createHelmSequence(steps: readonly SequenceStep[]): ApplySequenc
     findWait(step, later) {
       const order = getPhase(later) - getPhase(step) || getWeight(later) - getWeight(step) || Number(later.object.name > step.object.name);
       if (step.role !== "hook" || !["Job", "Pod"].includes(step.object.kind) || order <= 0) return undefined;
-      // Helm deletes a hook before it runs it again, and a claim with its data.
+      // Never advise making a claim a hook: Helm deletes a hook before each run, which would delete the claim's data.
       if (later.object.kind === "PersistentVolumeClaim") return `Run this hook in post-${operation}`;
       const weight = `${hookAnnotation}-weight: "${getWeight(step) - 1}"`;
       if (getPhase(later) === getPhase(step)) return `Give the ${later.object.kind} ${weight}`;
-      // An object that turns into a hook leaves the release, and the upgrade deletes it.
+      // Advise making the object a hook only for an install. In an upgrade it would leave the release, and Helm would
+      // delete it.
       return isInstall
         ? `Make the ${later.object.kind} a hook with a lower weight (${hookAnnotation}: pre-install,pre-upgrade and ${weight})`
         : "Add it in an earlier upgrade, or give this hook a copy that is a hook with a lower weight";

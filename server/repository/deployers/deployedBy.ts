@@ -80,7 +80,10 @@ export function readDeployerConfig(
   };
 }
 
-/** What policies read of a live controller object. The rest of its status changes at each reconciliation. */
+/**
+ * The parts of a live controller object that apply policies read. The rest of its status changes at each
+ * reconciliation, and is not compared.
+ */
 const liveControllerParts = [
   ["spec"],
   ["metadata", "annotations"],
@@ -102,7 +105,7 @@ export function isSameDeployerConfig(a: DeployerConfig, b: DeployerConfig): bool
 /** Undefined unless the live controller object names a commit. */
 export function findAppliedRevisions({ controller, liveController }: DeployerConfig): AppliedRevisions | undefined {
   const revisions = liveController === undefined ? undefined : findDeployer({ controller })?.readAppliedRevisions?.(liveController);
-  // The revision of a chart or an image is no commit.
+  // Keep only Git commit ids. A revision may also be a chart version or an image digest.
   const commitIds = [...new Set(revisions?.commitIds)].filter((id) => /^(?:[\da-f]{40}|[\da-f]{64})$/.test(id));
   return revisions === undefined || commitIds.length === 0 ? undefined : { ...revisions, commitIds };
 }

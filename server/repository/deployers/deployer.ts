@@ -39,7 +39,10 @@ export interface Deployer {
   decide?(request: DecisionRequest): UnitDecision | undefined;
   /** The run stage: the tool's reconcile loop. Absent for a command, whose plan shows every object's own result. */
   run?(config: DeployerConfig, unit: UnitSteps): UnitRun;
-  /** Set if the tool starts a run only for a difference from the live objects. `run` is then part of each prediction, with the stored spec. */
+  /**
+   * Set if the tool starts a run only when it sees a difference from the live objects, as Argo CD does. `run` is then
+   * called for each prediction, with the spec that the cluster stores.
+   */
   readonly decidesByComparison?: true;
   /** The decide stage: finds where the live controller object will not follow the commit. */
   compareWithLastSync?(controller: GitOpsObject, history: UnitHistory): Promise<LastSyncFacts>;
@@ -147,7 +150,7 @@ export interface UnitDecision {
     | "self-heal-disabled";
   /** How the unit ends, if its deployer compares before it applies. A sync that starts and stops half-way is `blocked` too. */
   readonly verdict?: "no-sync" | "syncs" | "blocked" | "stays-out-of-sync" | "may-stay-out-of-sync";
-  /** The verdict that holds instead if none of these child units is applied by the same commit. */
+  /** The verdict that applies instead if the same commit syncs none of these child Applications. */
   readonly ifChildrenRest?: Pick<UnitDecision, "verdict" | "reason"> & { readonly children: readonly ObjectKey[] };
   /** Set if the unit's project refuses the unit itself, so that no apply is even requested. */
   readonly refusesUnit?: true;
@@ -162,7 +165,10 @@ export interface UnitDecision {
   readonly isRacy?: boolean;
   /** Set if the chart's templates are in this repository, where they can change while its version does not. */
   readonly isChartEditable?: boolean;
-  /** Set if the release takes such a chart as it was packaged for the last one, because its version is the same. */
+  /**
+   * Set if Flux reuses the chart that it packaged for the last release, because the version in Chart.yaml is unchanged.
+   * Edits of its templates are then not released.
+   */
   readonly reusesChart?: true;
   /** For a release that starts nothing: the objects that it has deployed, whether it corrects their drift, and how to make it do so. */
   readonly drift?: { readonly deployedObjects: readonly ObjectKey[]; readonly isCorrected: boolean; readonly advice: string };
@@ -215,7 +221,9 @@ export interface CascadingDeletion {
   readonly policy: Pick<PrunePolicy, "tool" | "keepAnnotation" | "race" | "preventPruneAdvice" | "protection" | "sparedBy">;
   /** The objects that the owner manages. Undefined if it does not list them, or they are in another cluster. */
   readonly managedObjectKeys: readonly ObjectKey[] | undefined;
-  /** How many objects the owner manages, if it says so apart from that list. */
+  /**
+   * The number of objects that the owner manages, if its status records that separately, as an ApplicationSet's does.
+   */
   readonly managedCount?: number;
   /** Set if the objects are deleted even when another apply unit has taken them over. */
   readonly ignoresTracking?: true;

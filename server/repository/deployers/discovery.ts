@@ -12,7 +12,10 @@ import type { ReleaseRequest } from "./applyUnit.ts";
 export interface UnitDiscovery extends ApplyDeclarationReader {
   /** Whether a file of this name can change any unit below its folder, although none refers to it. */
   isSettingsFile?(name: string): boolean;
-  /** Whether an object in a text, which may be a template, could read a file that is no manifest without naming it. */
+  /**
+   * Whether a deployer object in `text`, which may be a template, could read the named file through a glob or a folder
+   * scan, although the file is no manifest.
+   */
   mayComeAcross?(text: string, repositoryRelativeName: string): boolean;
   /** Whether `render` takes this declaration. */
   canRender(declaration: ApplyDeclaration): boolean;
@@ -35,7 +38,10 @@ export interface UnitWorkspace {
   readonly unsavedTexts: ReadonlyMap<string, string>;
   /** Whether a `${…}` left in the declaring object is a variable with an unknown value, rather than literal text. */
   readonly hasUnknownVariables: boolean;
-  /** The deployer object that builds this unit's own from the working tree, if there is one. */
+  /**
+   * The deployer object of the parent unit, which builds this unit's deployer object from the working tree. Undefined
+   * if there is none.
+   */
   readonly parentObject: Value | undefined;
   /**
    * Reads a file; undefined if it does not exist. `repositoryRoot` is the repository or checkout that must contain it. `requiredBy` is the
@@ -48,11 +54,14 @@ export interface UnitWorkspace {
   assertReadable(target: string, repositoryRoot: string, field: LocatedValue, isOptional?: boolean): Promise<void>;
   /** Records that the files come from Git, which limits later reads. `lacksIgnored` is false if the deployer may get ignored files. */
   markGitSource(source: Omit<GitSource, "isIgnored">, lacksIgnored: boolean): void;
-  /** Gives the text of a file the line ends with which the deployer gets it from Git. */
+  /** Converts a file's text to the line endings that the deployer gets from Git. */
   toDeployedText(file: string, text: string): Promise<string>;
   /** The whole text of the file in which a value is written. */
   getFileText(locatedValue: LocatedValue): string;
-  /** Finds an object that the declaring one refers to: in the parent units' builds, else as another unit builds it or a file has it. */
+  /**
+   * Finds an object that the declaring object refers to. Looks in the parent units' builds, then in the builds of other
+   * units that generate or patch it, and then in the repository's files.
+   */
   findObject(kind: string, name: string, namespace: string | undefined): Promise<LocatedValue | undefined>;
   /** Records that the deployer may get other files than those that are rendered, so that no render failure is certain. */
   markSourceUncertain(): void;

@@ -19,7 +19,9 @@ export interface ListAddition {
 export interface FieldHandover {
   /** Patches the field out of what the deployer renders. `name` is the deployer's word for that: "a post-renderer". */
   readonly patch?: { readonly name: string; readonly additions: readonly ListAddition[] };
-  /** Must accompany any removal of the field. */
+  /**
+   * Additions that are needed whenever the field is removed from the rendering, such as a drift detection ignore rule.
+   */
   readonly withRemoval?: readonly ListAddition[];
   /** Makes the deployer keep the live value, although the field is still rendered. */
   readonly ignore?: readonly ListAddition[];

@@ -34,7 +34,7 @@ function listEntries({ keys }: IgnoreList, controller: LocatedValue): readonly L
   return itemsAt(controller, ...keys).slice(0, maxFieldSelectors);
 }
 
-/** `rendering` must be the whole unit. */
+/** Reports the ignore entries that match none of the unit's objects. `rendering` must be the whole unit. */
 export function checkIgnoreEntries(
   list: IgnoreList,
   located: LocatedValue,
@@ -70,7 +70,10 @@ export function checkIgnoreEntries(
   });
 }
 
-/** A name with a variable may turn out to match. */
+/**
+ * Lists the parts of the object's identity that the entry does not match. A part with a variable is left out, since it
+ * may match once substituted.
+ */
 function listMismatches(list: IgnoreList, entry: Value, request: ApplyRequest): ReturnType<IgnoreList["listMismatches"]> {
   return list
     .listMismatches(entry, request)

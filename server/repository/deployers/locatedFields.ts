@@ -71,7 +71,10 @@ export function hasNonZeroValue(value: Value | undefined): boolean {
   return isMap(value) ? [...value.values()].some(hasNonZeroValue) : isList(value) ? value.length > 0 : Boolean(value);
 }
 
-/** A controller compares Go structs, which do not tell an empty field from a missing one. */
+/**
+ * Removes zero values recursively, to compare as a controller does: its Go structs do not tell an empty field from a
+ * missing one.
+ */
 export function dropZeroValues(value: Value | undefined): Value {
   if (value === undefined || !hasNonZeroValue(value)) return null;
   if (!isMap(value)) return isList(value) ? value.map(dropZeroValues) : value;

@@ -22,7 +22,8 @@ export interface TrackingUnit {
 export function listTrackingUnits(live: LiveObject, ownTool: Deployer | undefined): readonly TrackingUnit[] {
   const managers = new Set(live.managedFields.flatMap(({ manager, subresource }) => (subresource === "" ? manager : [])));
   return [...groupBy(managers, findTool)].flatMap(([deployer, toolManagers]) => {
-    // Helm's annotations name the release of the last tool that embeds Helm, which is the applier's own if it is one.
+    // Every tool that embeds Helm writes Helm's release annotations. If the applier is such a tool, they name its own
+    // release, not another unit.
     const isOwnRelease = deployer === helmCliDeployer && isHelmManager(ownTool?.manager ?? "");
     const owner = deployer === undefined || deployer === ownTool || isOwnRelease ? undefined : deployer.findTrackingOwner(live.object, {});
     return deployer === undefined || owner === undefined ? [] : { deployer, owner, managers: toolManagers };
@@ -71,7 +72,10 @@ function isReleaseDeployer({ manager }: Deployer): boolean {
   return helmCliDeployer.matchesApplier({ manager, with: "server-side" });
 }
 
-/** Without an earlier write of Flux, the helm command is a former deployer, whose release Flux is about to take over. */
+/**
+ * Detects an upgrade with the helm command after Flux's last write. If Flux has never written, the helm command is only
+ * a former deployer, whose release Flux is about to take over.
+ */
 function findManualUpgrade(live: LiveObject): CompetingUnit | undefined {
   const fluxTime = findLastWriteTime(fluxHelmRelease, live);
   if (fluxTime === 0 || findLastWriteTime(helmCliDeployer, live) <= fluxTime) return undefined;
@@ -85,8 +89,8 @@ export function findLabelledHelmRelease(liveObject: Value): ObjectKey | undefine
 }
 
 /**
- * Whether a HelmRelease upgrades this release. Its labels outlive it, so where it cannot be read, Flux must be the last to have written
- * `member`, an object of the release.
+ * Whether a HelmRelease still upgrades this release. Its labels stay on the objects after it is deleted. So if it
+ * cannot be read, it counts only if Flux wrote `member`, an object of the release, no earlier than the helm command.
  */
 export function isStillUpgrading(answer: LiveLookupResult, release: TrackingOwner, member: LiveObject): boolean {
   if (

@@ -64,7 +64,7 @@ export async function openGitFolder(
     return openGitFolder(former, remotes, errorLocation, { ...workspace, sourceCommit: undefined });
   }
   const folder = isOwn && !isPinned ? await repository.resolvePath(gitFolder.path) : undefined;
-  // A pipeline may commit what it generates to another branch.
+  // On a branch other than the default, a pipeline may have committed generated files that Git ignores here.
   workspace.markGitSource(gitFolder.readBy, isPinned || !isOwn || isDefaultBranch(ref));
   if (folder !== undefined) {
     await checkSubmodules({ folder, top: repository.top }, gitFolder, errorLocation, workspace);
@@ -72,7 +72,8 @@ export async function openGitFolder(
   }
   if (folder !== undefined && ((await pathExists(folder)) || [...unsavedTexts.keys()].some((file) => isWithin(file, folder))))
     return { folder, top: repository.top };
-  // A branch must not be fetched, since that would hide a deleted folder.
+  // Fail instead of fetching a branch of this repository: the remote branch may still have a folder that the working
+  // tree has deleted.
   if (url === undefined || (folder !== undefined && remotes.length > 0)) {
     const alternativeAdvice = isDefaultBranch(ref) ? "check the repository that holds it" : `run the check on the branch ${ref}`;
     if (!isDefaultBranch(ref) || (url === undefined && !gitFolder.isParentsSource) || url?.includes("${")) workspace.markSourceUncertain();
@@ -116,7 +117,8 @@ async function isPinnedRef({ ref = "", rangeOf, isPinned }: GitFolder, workspace
   if (isPinned !== undefined) return isPinned;
   const refKind = await workspace.classifyRef(ref);
   if (refKind !== undefined) return refKind === "tag";
-  // A range such as 1.x may name a branch that was not fetched.
+  // A ref such as `1.x` may be a branch that was not fetched, so a range counts as pinned only if it has an operator or
+  // a wildcard such as `^` or `*`.
   return (rangeOf !== undefined && /[^\w.-]/.test(ref)) || looksPinned(ref);
 }
 
@@ -133,7 +135,8 @@ async function checkSubmodules(
   workspace: UnitWorkspace,
 ): Promise<void> {
   const submodules = readsSubmodules === undefined ? [] : await listMissingSubmodules(top);
-  // In the working tree, a file that is missing for this reason is recognized by its path.
+  // In a fetched checkout, any failure may be due to a missing submodule. In the working tree, `confirmFailures` tells
+  // that from the missing file's path.
   if (submodules.length > 0 && remote !== undefined) workspace.markSourceUncertain();
   for (const submodule of submodules) {
     const problem = createRenderProblemAt(

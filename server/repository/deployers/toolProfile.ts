@@ -35,7 +35,9 @@ export interface ToolProfile {
 export interface FolderHandling {
   /** Set if the tool builds every folder with kustomize, also one without a kustomization. */
   readonly alwaysUsesKustomize?: true;
-  /** Set if a build never asks for the cluster's capabilities, as one that inflates charts does. */
+  /**
+   * Set if building a folder never needs the cluster's capabilities. A build that inflates Helm charts does need them.
+   */
   readonly isClusterIndependent?: true;
   /** Set if the tool never has a default namespace, so that an object which it applies without one is cluster-scoped. */
   readonly lacksDefaultNamespace?: true;

@@ -1,4 +1,7 @@
-/** What a deployer reads from other objects of the cluster: values, variables and the artifact with its files. Each gets a commit at its own time. */
+/**
+ * What a deployer reads from other objects of the cluster: values, variables, and the source artifact with its files. A
+ * commit reaches each of these objects at a different time.
+ */
 
 import type { Value } from "../../../shared/fieldpath/value.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";

@@ -14,7 +14,7 @@ export interface ComparisonFacts {
   readonly differsAfterApply: boolean;
   /** Whether that difference appears only once the unit that the object declares is applied. */
   readonly differsAfterOwnSync: boolean;
-  /** Why it may see one all the same, as a clause about the object. */
+  /** Why the deployer may see a difference after the apply although none is predicted, as a clause about the object. */
   readonly settlingRisk?: string | undefined;
   readonly hasHookAnnotation: boolean;
   /** Whether the manifest changes a field that the comparison ignores, and nothing else. */
@@ -76,13 +76,16 @@ export interface UnitSteps {
 export type Fate =
   /** A deployer that compares first sends the object. */
   | { readonly when: "now"; readonly cause: "sync" }
-  /** It sees nothing to do, or does not get that far. No change is left over. */
+  /** The deployer sees no difference, or its sync stops before this object, and the object has no pending change. */
   | { readonly when: "never"; readonly cause: "in-sync" | "sync-stopped" }
-  /** The same with a change left over; or the unit does not start; or a failure stops it first. */
+  /**
+   * The object has a pending change, but the deployer sees no difference, its sync stops, the unit does not start, or a
+   * failure comes first.
+   */
   | { readonly when: "later"; readonly cause: "in-sync" | "sync-stopped" | "not-started" | "suspended" | "failure" }
-  /** The chart has an edit of the object, and its version has not changed. */
+  /** The chart's templates change the object, but the chart's version is unchanged, so no upgrade starts. */
   | { readonly when: "later"; readonly cause: "unreleased" }
-  /** `condition` says what decides, unless the findings do. */
+  /** The outcome depends on timing. `condition` says on what, unless the findings already do. */
   | { readonly when: "maybe"; readonly cause: "race"; readonly condition?: string }
   /** The release is upgraded with other templates than the predicted ones. */
   | { readonly when: "unknown"; readonly cause: "unpackaged" }

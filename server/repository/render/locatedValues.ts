@@ -92,7 +92,10 @@ export function parseLocatedDocuments(text: string, location: TextLocation): rea
   });
 }
 
-/** The deployment may unlock or download such a file, so what it renders cannot be known. */
+/**
+ * Refuses a Git LFS pointer or a file that git-crypt has locked. The deployer may download or unlock it, so its real
+ * content is unknown.
+ */
 export function refuseLockedFile(file: string, text: string): void {
   if (isLfsPointer(text))
     throw new RenderError("broken", `${path.basename(file)} is a Git LFS pointer`, file, { nextStep: fetchLfsAdvice });

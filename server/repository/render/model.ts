@@ -99,9 +99,9 @@ export interface GivenValue extends FileRange {
 export interface ValuesProbe {
   /** The user's values at all depths, each map before its children. */
   readonly given: readonly GivenValue[];
-  /** The same for the chart's defaults, by their keys joined with line breaks. */
+  /** The chart's defaults at all depths, by their keys joined with line breaks. */
   readonly defaults: ReadonlyMap<string, GivenValue>;
-  /** Whether a template has the last two keys in a row. */
+  /** Whether any template contains the last two keys in a row, such as `.image.tag`. */
   isMentioned(keys: readonly string[]): boolean;
   /** Whether the output depends on the value; undefined if renderings cannot tell, or too many were needed. */
   hasEffect(keys: readonly string[]): Promise<boolean | undefined>;
@@ -179,7 +179,8 @@ export function findFieldSource(
   if (keys === undefined) return undefined;
   const pointer = toJsonPointer(keys);
   const schemaSource = locateInSchema?.(pointer);
-  // An object of a remote base or a chart has been given other sources than the file that it was read from.
+  // Ignore the schema's location if the object's sources were moved to another file, as happens for a remote base or a
+  // chart.
   return sources.get(pointer) ?? (schemaSource?.file === sources.get("")?.file ? schemaSource : undefined);
 }
 
@@ -252,7 +253,7 @@ export class RenderError extends Error {
   constructor(code: RenderProblem["code"], message: string, at: FileRange | string, details: RenderErrorDetails = {}) {
     super(message);
     const { file, range } = typeof at === "string" ? { file: at, range: { start: 0, end: 0 } } : at;
-    // An undefined detail would override a default where a problem is spread over one.
+    // Drop undefined details, which would overwrite a default when the problem is spread over another object.
     const givenDetails = Object.entries(details).filter(([, detail]) => detail !== undefined);
     this.refusal = { code, message, file, range, ...Object.fromEntries(givenDetails) };
   }

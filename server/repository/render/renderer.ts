@@ -30,7 +30,7 @@ export interface RenderContext {
   readonly sources?: RemoteSourceResolver;
   /** The results of kustomize that the renderers of several revisions share. */
   readonly sharedOutputs?: SharedKustomizeOutputs;
-  /** The same for Helm. */
+  /** The results of Helm that the renderers of several revisions share. */
   readonly sharedHelmRuns?: SharedHelmRuns;
   /** Fetches the target cluster's version and API versions. Called only for a chart that depends on them, or that a controller may render. */
   readonly capabilities?: () => Promise<HelmCapabilities>;

@@ -52,7 +52,9 @@ export async function withPrivateFolder<T>(
   }
 }
 
-/** Runs a tool in `folder` once a process slot is free. If the signal aborts, the result's `failure` is `ABORT_ERR`. */
+/**
+ * Runs a tool in `folder` once a process slot is free. If the signal aborts, the result's `failureCode` is `ABORT_ERR`.
+ */
 export async function runIsolated(tool: Tool, args: readonly string[], folder: string, options: RunOptions = {}): Promise<ProgramResult> {
   const releaseSlot = await processSlots.acquire(options.signal);
   if (releaseSlot === undefined) return createFailedStartResult("ABORT_ERR");

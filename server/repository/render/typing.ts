@@ -97,7 +97,10 @@ function parseScalar(yamlText: string): Value | undefined {
   return isCollection(document?.value) ? undefined : document?.value;
 }
 
-/** Replaces the scalar at a JSON pointer's segments. The maps around an edit contain it too, and are not worth parsing. */
+/**
+ * Replaces the scalar at a JSON pointer's segments. A map or list is returned unchanged without calling `compute`: the
+ * maps that enclose an edited scalar also contain the edit, and need not be parsed again.
+ */
 function replaceScalar(value: Value, [key, ...rest]: readonly string[], compute: () => Value | undefined): Value {
   if (key === undefined) return isCollection(value) ? value : (compute() ?? value);
   const visit = (child: Value, name: string | number): Value => (String(name) === key ? replaceScalar(child, rest, compute) : child);

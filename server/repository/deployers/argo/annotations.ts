@@ -6,7 +6,10 @@ import type { DeployerConfig } from "../deployer.ts";
 export const skipReconcileKey = "argocd.argoproj.io/skip-reconcile";
 export const generatePathsKey = "argocd.argoproj.io/manifest-generate-paths";
 
-/** The annotation as the commit leaves it. One that was added in the cluster stays there, unless an ApplicationSet removes it. */
+/**
+ * Reads an Application's annotation as it will be after the commit. An annotation that was added in the cluster
+ * survives the apply, unless an ApplicationSet owns the Application and removes it.
+ */
 export function readApplicationAnnotation({ controller, liveController }: DeployerConfig, key: string): string | undefined {
   const wasApplied = stringAt(liveController, "metadata", "annotations", lastAppliedAnnotation)?.includes(key) === true;
   const isGenerated = listAt(liveController, "metadata", "ownerReferences").length > 0;

@@ -79,7 +79,7 @@ export const argoApplicationDeployer: Deployer = {
   ignoreList: ignoreDifferences,
   handOverField: handOverFromApplication,
   listSettlingEdits: listApplicationSettlingEdits,
-  // The tracking id names no namespace for an Application in Argo CD's own, which is usually this one.
+  // A tracking id omits the Application's namespace if that is Argo CD's own, which is usually `argocd`.
   getControllerKey: ({ name, namespace = "argocd" }) => ({ apiVersion: "argoproj.io/v1alpha1", kind: "Application", namespace, name }),
   migrationAdvice: {
     retirementStep:
@@ -248,7 +248,10 @@ function readInventory(application: Value): readonly ObjectKey[] {
   return stringAt(application, "status", "sourceType") === "Plugin" ? [] : listStatusResources(application);
 }
 
-/** The history has the syncs that succeeded as a whole. The last operation may have failed, or synced only some objects. */
+/**
+ * Reads the revisions of both the last history entry and the last operation. The history lists only complete,
+ * successful syncs, while the last operation may have failed or synced only some objects.
+ */
 function readAppliedRevisions(liveController: Value): AppliedRevisions {
   const syncs = [listAt(liveController, "status", "history").at(-1), valueAt(liveController, "status", "operationState", "syncResult")];
   const revisions = syncs.flatMap((sync) => [valueAt(sync, "revision"), ...listAt(sync, "revisions")]);

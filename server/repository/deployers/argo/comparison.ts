@@ -63,7 +63,10 @@ export function usesServerSideDiff(config: DeployerConfig): boolean {
   );
 }
 
-/** The object's status in the live Application, unless the commit changes how that compares. */
+/**
+ * The object's sync status as the live Application reports it. Undefined if the commit changes the ignore rules or the
+ * diff method, which makes that status outdated.
+ */
 function readReportedState(request: ApplyRequest): ComparisonPolicy["reportedState"] {
   const { controller, liveController, live } = request;
   if (liveController === undefined || live === undefined) return undefined;
@@ -95,7 +98,9 @@ function findUnsettledSync(request: ApplyRequest): ComparisonPolicy["unsettledAp
   return resource === undefined ? undefined : { images: stringsAt(resource, "images") };
 }
 
-/** Whether the last sync was a successful self-heal of this object. It names its objects without their namespaces. */
+/**
+ * Whether the last sync was a successful self-heal of this object. The operation lists its objects without namespaces.
+ */
 function wasHealedLast(request: ApplyRequest): boolean {
   const state = valueAt(request.liveController, "status", "operationState");
   const sync = valueAt(state, "operation", "sync");

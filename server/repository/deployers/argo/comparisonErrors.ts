@@ -1,4 +1,7 @@
-/** Why Argo CD cannot compare an Application that renders here. It then applies nothing of it. */
+/**
+ * Finds the errors that stop Argo CD from comparing an Application, although it renders locally. Argo CD then applies
+ * none of its objects.
+ */
 import { stringAt, stringsAt, type Value, valueAt } from "../../../../shared/fieldpath/value.ts";
 import { formatObjectKey } from "../../../../shared/ownership/words.ts";
 import { getGroupKind } from "../../../../shared/schema/kindNames.ts";
@@ -21,7 +24,10 @@ export function findComparisonError(config: DeployerConfig, unit: UnitSteps): Sy
   return { ...block("comparison-error", reason), findings: [{ rule: buildFails, verdict: "fails", detail: reason, advice }] };
 }
 
-/** What the rendering here has assumed, and this installation of Argo CD lacks. */
+/**
+ * Finds a feature that the local rendering used and this Argo CD installation lacks, such as `--enable-helm` or a
+ * kustomize version.
+ */
 function findMissingFeature(config: DeployerConfig, unit: UnitSteps): readonly [reason: string, advice: string] | undefined {
   const { controller, settings, liveController } = config;
   // A plugin that Argo CD selects by discovery has its own flags.
@@ -42,7 +48,10 @@ function findMissingFeature(config: DeployerConfig, unit: UnitSteps): readonly [
   return undefined;
 }
 
-/** An older Argo CD skips such a pattern as a missing file, so its values are not those that are rendered here. */
+/**
+ * Warns that Argo CD before 3.4 treats a glob in `valueFiles` as a missing file. With `ignoreMissingValueFiles` it
+ * skips the glob, and so uses other values than the local rendering.
+ */
 export function listSkippedPatternWarnings(config: DeployerConfig): readonly string[] {
   const skipsPattern = (source: Value): boolean => hasValuesPattern(source) && valueAt(source, "helm", "ignoreMissingValueFiles") === true;
   const isSkipped = isVersionAtLeast(config, 3, 4) === false && listSources(config.controller?.value ?? null).some(skipsPattern);
@@ -53,10 +62,16 @@ function hasValuesPattern(source: Value): boolean {
   return stringsAt(source, "helm", "valueFiles").some(isGlob);
 }
 
-/** A failed comparison leaves "no difference" in the cache. The next one reuses that, sees only the extra objects, and starts a sync. */
+/**
+ * With server-side diff, Argo CD caches a failed comparison as "no difference". The next comparison reuses that, sees
+ * only the objects to prune, and starts a sync.
+ */
 const cachedComparisonNote = "Argo CD may sync despite the error, since server-side diff caches a failed comparison";
 
-/** Of the objects with a hook annotation, only an existing one with `Skip` is compared. */
+/**
+ * Whether Argo CD's comparison fails on this object. Hooks are not compared, except an existing object whose hook
+ * annotation is `Skip`.
+ */
 export function failsComparison(config: DeployerConfig, { role, facts, object }: ApplyStep): boolean {
   if (facts?.state !== "fails") return false;
   return role === "member" || (comparesBySchema(config) && indexObjectKeys(listStatusResources(config.liveController ?? null)).has(object));
@@ -73,7 +88,10 @@ function findFailingObject(config: DeployerConfig, steps: readonly ApplyStep[]):
   return { ...blockAtObject(step, error), race: usesServerSideDiff(config) ? cachedComparisonNote : undefined };
 }
 
-/** An existing object moves to a version that its CRD gains in the same sync. Only the three-way comparison needs no schema for it. */
+/**
+ * Finds an existing object that moves to an API version which its CRD gains in the same sync. The comparison then fails
+ * for lack of a schema, unless it is the default three-way diff, which needs none.
+ */
 function findUnservedVersion(config: DeployerConfig, steps: readonly ApplyStep[]): SyncOutcome | undefined {
   const candidates = steps.filter(({ role, isKindMissing, action }) => role === "member" && isKindMissing && action === "notChecked");
   if (candidates.length === 0 || !comparesBySchema(config)) return undefined;

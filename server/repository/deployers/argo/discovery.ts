@@ -71,7 +71,8 @@ async function declareApplication(application: Value, repository: Repository, ap
   const declaredSources = await Promise.all(sourceSpecs.map((source) => declareSource(source, application, repository)));
   const folder = declaredSources.find((source) => source.folder !== undefined)?.folder ?? "";
   const namespace = stringAt(applicationSet ?? application, "metadata", "namespace");
-  // The folder's files do not show what a refused path does, so that counts as an option.
+  // A path that Argo CD refuses, such as an absolute one, counts as an option, so that the Application is rendered and
+  // the refusal is reported.
   const hasOptions = (source: Value): boolean =>
     findPathRefusal(valueAt(source, "path")) !== undefined ||
     [["kustomize"], ["directory", "include"], ["directory", "exclude"]].some((keys) => hasNonZeroValue(valueAt(source, ...keys)));

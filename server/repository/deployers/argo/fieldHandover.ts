@@ -11,7 +11,8 @@ export const respectOption = "RespectIgnoreDifferences=true";
 export function handOverFromApplication(application: Value, { object, keys }: FieldOfObject): FieldHandover {
   const [apiVersion, target] = [stringAt(object, "apiVersion") ?? "", toPatchTarget(object)];
   const isInList = keys.some((key) => typeof key === "number");
-  // Argo CD would keep the whole live list of a custom resource, and so discard later edits of it.
+  // With `RespectIgnoreDifferences`, Argo CD keeps a custom resource's whole live list if a field in it is ignored, and
+  // so would discard later edits of the list.
   if (isInList && findBundledKind(apiVersion, target.kind) === undefined) return {};
   const rule = createIgnoreRule(object, [keys]);
   const optionKeys = ["spec", "syncPolicy", "syncOptions"];

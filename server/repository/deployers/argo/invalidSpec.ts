@@ -1,4 +1,7 @@
-/** The specs and documents for which Argo CD syncs nothing of an Application. Counterparts in Go: `ValidatePermissions` and `ExplicitType`. */
+/**
+ * Refuses the invalid specs and documents that stop Argo CD from syncing any object of an Application.
+ * Counterparts in Go: `ValidatePermissions` and `ExplicitType`.
+ */
 import path from "node:path";
 import { isMap, stringAt, type Value, valueAt } from "../../../../shared/fieldpath/value.ts";
 import { findStats, pathExists } from "../../../io/files/public.ts";
@@ -12,7 +15,7 @@ import { fieldAt, hasNonZeroValue } from "../locatedFields.ts";
 export function refuseInvalidDestination(application: LocatedValue): void {
   const destination = fieldAt(application, "spec", "destination");
   const name = fieldAt(destination, "name");
-  // A template or variable may come out empty.
+  // A value that starts with a template or variable does not count as set, since it may expand to nothing.
   const isSet = (key: string): boolean => /^[^{$]/.test(stringAt(destination?.value, key) ?? "");
   if (name !== undefined && isSet("name") && isSet("server"))
     throwFailureAt(name, "its destination has both a name and a server", "Remove one of them");
@@ -43,7 +46,11 @@ export function refuseInvalidRefs(sources: readonly LocatedValue[]): void {
   }
 }
 
-/** Flux would resolve such a path within the repository. Counterpart in Go: `Path` of util/app/path. */
+/**
+ * Says why Argo CD refuses a source path that is absolute or leaves the repository. Flux, in contrast, resolves such a
+ * path within the repository.
+ * Counterpart in Go: `Path` of util/app/path.
+ */
 export function findPathRefusal(text: Value | undefined): readonly [reason: string, nextStep: string] | undefined {
   if (typeof text !== "string") return undefined;
   if (text.startsWith("/"))
@@ -52,7 +59,10 @@ export function findPathRefusal(text: Value | undefined): readonly [reason: stri
   return leavesRoot ? [`the path ${text} leaves the repository`, "Write it relative to the repository's root"] : undefined;
 }
 
-/** Options that hold only zero values do not count, because the controller removes them. */
+/**
+ * Refuses a source with options for two source types, such as `helm` and `kustomize`. Options that hold only zero
+ * values do not count, because the controller removes them.
+ */
 export function refuseSeveralTypes(source: LocatedValue): void {
   const [first, second] = ["helm", "kustomize", "directory", "plugin"].filter((type) =>
     (type === "plugin" ? isMap : hasNonZeroValue)(valueAt(source.value, type)),

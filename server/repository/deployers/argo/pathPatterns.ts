@@ -9,7 +9,10 @@ import { listSources } from "./sources/source.ts";
 const generatedFolderPattern = /^\{\{ ?(?:(?:\w{1,60}\.)?path|\.(?:\w{1,60}\.)?path\.path) ?\}\}/;
 const maxGeneratorPatterns = 100;
 
-/** Lists what the declared sources leave out: the paths that are not known yet, and the files that are named in rarer ways. */
+/**
+ * Lists the paths that an Application may read besides its declared sources: those with templates, variables or
+ * wildcards, and the files of `fileParameters` and kustomize `patches`.
+ */
 export function listApplicationPatterns(application: Value, repository: Repository): readonly string[] {
   const listUndeclared = (source: Value): readonly string[] => [
     ...listSourcePaths(source).filter((name) => /\{\{|\$|\*/.test(name)),
@@ -18,7 +21,7 @@ export function listApplicationPatterns(application: Value, repository: Reposito
   return listLocalSources(application, repository).flatMap(listUndeclared);
 }
 
-/** Lists all that a set may read, for one whose Applications are not known. */
+/** Lists the path patterns that an ApplicationSet may read. Used if its Applications cannot be generated locally. */
 export function listSetPatterns(applicationSet: Value, repository: Repository): readonly string[] {
   const spec = valueAt(applicationSet, "spec");
   const generators = listNested(spec, "git").filter((generator) => mayBeLocal(generator, repository));
@@ -45,7 +48,10 @@ export function listSetPatterns(applicationSet: Value, repository: Repository): 
   return /\bpath\b["']?:|valueFiles/.test(stringAt(spec, "templatePatch") ?? "") ? [...patterns, "*"] : patterns;
 }
 
-/** A chart of another repository counts if it may take values from this one. */
+/**
+ * Lists the sources that may be in this repository. For a remote chart, keeps only its `helm` options, and only if a
+ * `ref` source may supply values from this repository.
+ */
 function listLocalSources(application: Value, repository: Repository): readonly Value[] {
   const sources = listSources(application);
   const hasLocalValues = sources.some((source) => stringAt(source, "ref") !== undefined && mayBeLocal(source, repository));

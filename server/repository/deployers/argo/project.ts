@@ -1,6 +1,8 @@
 /**
- * What an AppProject refuses. Counterparts in Go: `ValidatePermissions`, and the `Is…Permitted` methods of `AppProject`.
- * Invariant: a refusal is an error only if nothing that is not read here can lift it.
+ * Finds what an AppProject does not allow.
+ * Counterparts in Go: `ValidatePermissions`, and the `Is…Permitted` methods of `AppProject`.
+ * Invariant: a refusal is an error only if no unread setting, such as a repository Secret or a global project, could
+ * allow the sync.
  */
 import { isList, listAt, stringAt, stringsAt, type Value, valueAt } from "../../../../shared/fieldpath/value.ts";
 import { formatObjectKey } from "../../../../shared/ownership/words.ts";
@@ -30,11 +32,15 @@ export function getProjectName(application: Value | undefined): string {
   return stringAt(application, "spec", "project") || "default";
 }
 
-/** The refusal of the Application itself, for which Argo CD compares nothing. */
+/**
+ * Finds why the AppProject refuses the whole Application: the project is missing, or does not allow its destination or
+ * repository. Argo CD then compares nothing.
+ */
 export function findApplicationRefusal(config: DeployerConfig, { isFromChart }: UnitSteps): ProjectRefusal | undefined {
   const { controller, commit, liveController, settings, project } = config;
   const application = controller?.value ?? null;
-  // Without argocd-cm beside it, the Application may be outside the namespace that holds the projects.
+  // Report a missing project only if argocd-cm was found in the Application's namespace. Otherwise the projects may be
+  // in another namespace.
   if (project === null && settings !== undefined && !(controller?.writtenProjects ?? commit?.projectSpec)) {
     const reason = `AppProject ${getProjectName(application)} does not exist`;
     const condition = isFromChart ? "unless the same chart creates it" : undefined;
@@ -64,7 +70,11 @@ export function findObjectRefusal(config: DeployerConfig, step: ApplyStep): Proj
   return refusal && { ...refusal, finding: { ...refusal.finding, step } };
 }
 
-/** A repository Secret with the project's name adds its URL to `sourceRepos`. Secrets are not read, so only Argo CD's own verdict is certain. */
+/**
+ * Checks the Application's repositories against `sourceRepos`. A repository Secret that names the project also allows
+ * its URL, and Secrets are not read. So the refusal is certain only if the live Application already reports an
+ * `InvalidSpecError`.
+ */
 function findSourceRefusal(config: DeployerConfig): ProjectRefusal | undefined {
   const { controller, liveController } = config;
   const isRefusedNow = listAt(liveController, "status", "conditions").some((entry) => stringAt(entry, "type") === "InvalidSpecError");
@@ -75,7 +85,7 @@ function findSourceRefusal(config: DeployerConfig): ProjectRefusal | undefined {
     listAt(config.project, "metadata", "managedFields").every((entry) => (stringAt(entry, "time") ?? "") < reconciledAt);
   const listUrls = (application: Value = null): readonly string[] =>
     listSources(application).flatMap((source) => stringAt(source, "repoURL") ?? []);
-  // Only a URL that is accepted although the project does not list it shows that there is such a Secret.
+  // If Argo CD accepts a URL now although the project does not list it, a repository Secret must allow that URL.
   const acceptedUrls = isAcceptedNow
     ? listUrls(liveController).filter((url) => !(config.project && allowsRepository(config.project, url)))
     : [];
@@ -98,7 +108,10 @@ export function findWindowRefusal(config: DeployerConfig): (ProjectRefusal & { r
   return { ...createRefusal(reason, invalid.advice, blocksSync ? undefined : "with the repository's AppProject", blocksSync), isNew };
 }
 
-/** The AppProject as the commit leaves it. Where that is not planned, the repository's definitions may replace the cluster's. */
+/**
+ * The possible AppProjects after the commit: the planned spec if there is one, or else the repository's definitions, or
+ * else the live project.
+ */
 function listProjects({ controller, commit, project }: DeployerConfig): readonly (Value | undefined)[] {
   const storedSpec = commit?.projectSpec;
   return storedSpec === undefined ? (controller?.writtenProjects ?? [project]) : [new Map([["spec", storedSpec]])];
@@ -127,7 +140,10 @@ function createRefusal(reason: string, advice: string, condition: string | undef
   return { reason, blocksSync, finding: { rule: projectRefuses, ...statement, advice } };
 }
 
-/** Only the in-cluster destination is judged: the name and address of another cluster are in a Secret, which may also allow it. */
+/**
+ * Checks a namespace against the project's `destinations`, for the in-cluster destination only. Another cluster's name
+ * and address are in a Secret, which is not read and may itself allow the project.
+ */
 function checkNamespace(project: Value, application: Value, namespace: string): ReturnType<ProjectCheck> {
   if (!hasInClusterDestination(application) || /\{\{|\$\{/.test(namespace)) return undefined;
   const refusal = { subject: namespace === "" ? "this destination" : `namespace ${namespace} in this cluster`, field: "destinations" };
@@ -165,7 +181,10 @@ function matchesPattern(pattern: string, text: string): boolean {
   return matches === undefined || matches !== pattern.startsWith("!");
 }
 
-/** An entry that also has a name is taken in the user's favour, since only newer versions read the name. */
+/**
+ * Matches an entry of a resource whitelist or blacklist. Only newer Argo CD versions read an entry's `name`, so assume
+ * the more permissive reading: it narrows a blacklist entry, but not a whitelist entry.
+ */
 function matchesKind(entry: Value, { object }: ApplyStep, list: "allowed" | "denied"): boolean {
   const group = object.apiVersion.slice(0, Math.max(0, object.apiVersion.indexOf("/")));
   const matchesName = list === "allowed" || matchesPattern(stringAt(entry, "name") || "*", object.name);

@@ -1,4 +1,7 @@
-/** The edits of an Application that end a lasting difference without touching the manifest. */
+/**
+ * The edits of an Application that stop an object from staying OutOfSync, without changing its manifest: server-side
+ * diff, or an ignore rule.
+ */
 
 import { equalValues } from "../../../../shared/fieldpath/compare.ts";
 import { stringsAt, type Value } from "../../../../shared/fieldpath/value.ts";
@@ -11,7 +14,8 @@ import { createIgnoreRule, respectOption } from "./fieldHandover.ts";
 export function listApplicationSettlingEdits(application: Value, object: Value, fields: readonly KeyPath[]): SettlingEdits {
   const otherOptions = readCompareOptions(application).filter((option) => !option.startsWith("ServerSideDiff="));
   const dryRun = { keys: ["metadata", "annotations", compareOptionsKey], value: [...otherOptions, "ServerSideDiff=true"].join(",") };
-  // With that option, a sync would keep the whole live list, and so discard later edits of it.
+  // With `RespectIgnoreDifferences`, ignoring a field in a list makes a sync keep the whole live list, and so discard
+  // later edits of it.
   const freezesList =
     stringsAt(application, "spec", "syncPolicy", "syncOptions").includes(respectOption) &&
     fields.flat().some((key) => typeof key === "number");
@@ -19,7 +23,10 @@ export function listApplicationSettlingEdits(application: Value, object: Value, 
   return { dryRun, ...(!freezesList && { hide: [{ keys: ["spec", "ignoreDifferences"], item }] }) };
 }
 
-/** Selects a default in every item, which also covers items that are added later. Undefined if that would hide a value that is written. */
+/**
+ * Builds a jq path that selects a defaulted field in every list item, including items that are added later. Undefined
+ * if that would also hide a value that the manifest sets.
+ */
 function toEveryItemPath(object: Value, keys: KeyPath): string | undefined {
   if (typeof keys.at(-1) === "number" || keys.some((key) => typeof key === "string" && !/^[A-Za-z_]\w*$/.test(key))) return undefined;
   const selector = keys.map((key) => (typeof key === "number" ? { each: true as const } : key));

@@ -71,7 +71,8 @@ export function findFirstSyncAnnotations(request: ApplyRequest): ReadonlyMap<str
   if (trackingId !== undefined) {
     const [instance = "", ...objectId] = trackingId.split(":");
     const tracker = parseInstanceName(instance);
-    // Whether the new name has a namespace prefix is known only if the old one shows the same namespace, or none.
+    // The new id needs a namespace prefix only for an Application outside Argo CD's namespace. The old id shows that
+    // only if it has this Application's namespace or none, so predict nothing otherwise.
     if (tracker.name === controller.name || (tracker.namespace ?? controller.namespace) !== controller.namespace) return undefined;
     const newInstance = instance.slice(0, -tracker.name.length) + controller.name;
     return new Map([[trackingAnnotation, [newInstance, ...objectId].join(":")]]);
@@ -108,14 +109,17 @@ function guessCustomTrackingLabel({ controller, live, manifest }: ApplyRequest):
   return labelKey === undefined || otherLabelKeys.length > 0 ? undefined : [labelKey, controller.name];
 }
 
-/** Whether Argo CD tracks by annotation. An object that still has the label of an earlier method counts as tracked. */
+/**
+ * Whether an object without the tracking annotation should have it, because Argo CD tracks by annotation. False if the
+ * object still has the tracking label of an earlier method.
+ */
 function hasLostTrackingId(request: ApplyRequest): boolean {
   const { settings, live } = request;
   const usesAnnotation = readTrackingMethod(settings)?.includes("annotation") ?? isVersionAtLeast(request, 3, 0) === true;
   return settings !== undefined && usesAnnotation && !stringAt(live?.object, "metadata", "labels", readTrackingLabelKey(settings));
 }
 
-/** Argo CD marks no CRD, and so never prunes one. */
+/** Argo CD adds no tracking label or annotation to a CRD, and so never prunes one. */
 function isUntrackedKind(request: ApplyRequest): boolean {
   return identifyObject(request).kind === "CustomResourceDefinition";
 }

@@ -3,7 +3,10 @@ import { toJsonPointer } from "../../../../shared/fieldpath/jsonPointer.ts";
 import { fromPlainJson, stringAt, type Value } from "../../../../shared/fieldpath/value.ts";
 import { createRemovalPatch, type FieldHandover, type FieldOfObject, toPatchTarget } from "../fieldHandover.ts";
 
-/** An ignore rule alone is not enough for a HelmRelease, because an upgrade applies the field all the same. */
+/**
+ * Offers a post-renderer patch but no `ignore` edit: `driftDetection.ignore` affects only drift correction, and an
+ * upgrade would still apply the field.
+ */
 export function handOverFromHelmRelease(helmRelease: Value, field: FieldOfObject): FieldHandover {
   const postRenderer = new Map([["kustomize", new Map([["patches", [createRemovalPatch(field)]]])]]);
   const detectsDrift = ["enabled", "warn"].includes(stringAt(helmRelease, "spec", "driftDetection", "mode") ?? "");

@@ -18,7 +18,7 @@ interface IgnoredFields {
 }
 
 export function createIgnoreList(...keys: readonly string[]): IgnoreList {
-  // A chart's object may get its namespace only from the release.
+  // An empty namespace is no mismatch, since a chart's object may get its namespace only from the release.
   const listMismatches: IgnoreList["listMismatches"] = (rule, request) =>
     (["group", "version", "kind", "name", "namespace"] as const).filter((key) => {
       const text = identifyObject(request)[key];

@@ -16,7 +16,10 @@ export const fluxInputs: InputHandling = {
   mayKeepPackagedChart,
 };
 
-/** A chart of a HelmRepository has none, since its version is part of the spec. */
+/**
+ * Returns the source whose artifact holds the unit's files. Undefined for a chart from a HelmRepository, whose version
+ * the spec itself selects.
+ */
 function findArtifactSource(controller: ControllerObject): ObjectKey | undefined {
   const spec = valueAt(controller.value, "spec");
   const reference = valueAt(spec, "sourceRef") ?? valueAt(spec, "chartRef") ?? valueAt(spec, "chart", "spec", "sourceRef");
@@ -30,7 +33,11 @@ function readArtifactCommit(liveSource: Value | undefined): string | undefined {
   return revision?.split("sha1:")[1];
 }
 
-/** helm-controller waits for the HelmChart only if that object has changed. Counterpart in Go: `isSourceReady`. */
+/**
+ * Whether Flux may upgrade with the previously packaged chart. helm-controller waits for a new package only if
+ * `spec.chart`, and so the HelmChart, has changed.
+ * Counterpart in Go: `isSourceReady`.
+ */
 function mayKeepPackagedChart({ value }: ControllerObject, liveSpec: Value): boolean {
   const template = valueAt(value, "spec", "chart", "spec");
   return template !== undefined && isSatisfiedByLive(template, valueAt(liveSpec, "chart", "spec"));
@@ -50,7 +57,10 @@ export function disablesSubstitution(object: Value): boolean {
   );
 }
 
-/** Whether Flux goes on without an item of such a list, because it is optional and the commit deletes its object. */
+/**
+ * Whether Flux skips an item of `valuesFrom` or `substituteFrom`, because it is optional and the commit deletes its
+ * object.
+ */
 export function isDeletedOptionalSource(reference: Value, { deletedInputs = [] }: UnitWorkspace): boolean {
   return valueAt(reference, "optional") === true && deletedInputs.includes(`${stringAt(reference, "kind")} ${stringAt(reference, "name")}`);
 }

@@ -17,7 +17,7 @@ export function runRelease({ controller, decision }: DeployerConfig, unit: UnitS
   if (decision?.action === "reinstall") return { decision, findings, getFate: () => undefined };
   // Helm resolves every kind before it writes.
   if (unit.failsToBuild || failures.some(({ isKindMissing }) => isKindMissing)) return { decision, findings, getFate: stopByFailure };
-  // It goes on after a refused write, but then deletes nothing.
+  // After a refused write, Helm still applies the other objects, but deletes none.
   return { decision, findings, getFate: (step) => (failures.length > 0 && step.action === "delete" ? stopByFailure(step) : undefined) };
 }
 
@@ -35,7 +35,7 @@ function correctDrift(decision: UnitDecision, { name, steps }: UnitSteps): UnitR
   const findings: StepFinding[] = [];
   const leavingAdvice = adviseLeavingToControllers(waiting);
   if (waiting.length > missing.length) {
-    // What only other managers have changed needs no new chart version.
+    // If the only differences are other managers' changes, advise on the drift instead of on a new chart version.
     const advice = edits.size > 0 ? nextStep : (leavingAdvice ?? (drift === undefined || drift.isCorrected ? nextStep : drift.advice));
     findings.push({ ...note, detail: `No upgrade of ${name} starts: ${reason}`, advice, ...(edits.size > 0 && { severity: "warning" }) });
   }
@@ -51,7 +51,10 @@ function correctDrift(decision: UnitDecision, { name, steps }: UnitSteps): UnitR
   };
 }
 
-/** Drift correction would fight a controller for its fields, and a forced upgrade would overwrite them. */
+/**
+ * Advises removing the fields that controllers have changed from the release. Drift correction would keep fighting over
+ * them, and a forced upgrade would overwrite them.
+ */
 function adviseLeavingToControllers(steps: readonly ApplyStep[]): string | undefined {
   const names = [...new Set(steps.flatMap(({ overwrittenControllers }) => overwrittenControllers ?? []))];
   return names.length === 0

@@ -50,7 +50,8 @@ async function readValuesReference(
   const dataField = fieldAt(configMap, "data", valuesKey);
   if (dataField === undefined && valueAt(reference.value, "optional") === true) return [];
   if (dataField === undefined) {
-    // A ConfigMap without data is there for a controller to fill.
+    // The failure is uncertain if the ConfigMap has no `data`, since a controller may fill it, or if the key contains a
+    // variable.
     if (fieldAt(configMap, "data") === undefined || valuesKey.includes("${")) workspace.markSourceUncertain();
     const field = fieldAt(reference, "valuesKey") ?? fieldAt(reference, "name") ?? reference;
     throwFailureAt(field, `the ConfigMap ${name} has no key ${valuesKey}`, "Correct valuesKey, or set optional: true");

@@ -109,7 +109,10 @@ function listOwnRepositoryUrls({ remoteUrls, findObjects }: Repository): readonl
   return [...remoteUrls, ...findObjects("GitRepository", "flux-system").flatMap((source) => stringAt(source, "spec", "url") ?? [])];
 }
 
-/** A reference without a namespace may mean a namesake beside its own object, and so proves nothing. */
+/**
+ * Whether `reference` names the same source as the parent's `sourceRef`. False if it has no namespace, since it may
+ * then mean a source of the same name in its own object's namespace.
+ */
 function isSourceOf(parent: Value | undefined, reference: Value | undefined): boolean {
   const own = valueAt(parent, "spec", "sourceRef");
   const namespace = stringAt(own, "namespace") ?? stringAt(parent, "metadata", "namespace");

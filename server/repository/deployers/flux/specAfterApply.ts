@@ -36,7 +36,8 @@ export function decideIfSuspended({ controller, liveController }: DecisionReques
     isSameTrackingOwner(parent, toControllerObject(liveController ?? null));
   if (!cannotResumeItself && readSpecAfterApply(controller.value, liveController, "suspend") !== true) return undefined;
   const isWritten = valueAt(controller.value, "spec", "suspend") === true;
-  // A Kustomization and its parent both react to the new revision. A HelmRelease sees the change only together with its own object.
+  // Suspending a Kustomization races with its own reconciliation, because it and its parent both react to the new
+  // revision. A HelmRelease gets the change together with `suspend`, so there is no race.
   const isRacy =
     valueAt(controller.value, "kind") === "Kustomization" &&
     liveController !== undefined &&

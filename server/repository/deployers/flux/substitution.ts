@@ -83,7 +83,7 @@ function substituteInObject(object: RenderedObject, variables: PostBuildVariable
   const sourcesByPointer = new Map(object.sources);
   const unsetVariables: UnsetVariables[] = [];
   const visit = (value: Value, keys: readonly string[]): Value => {
-    // A part without variables is not copied, since it may be the schema of a CRD.
+    // Return a subtree without variables as it is. Copying it would be slow for a large value, such as a CRD's schema.
     if (!someString(value, (text) => /\$[${]/.test(text))) return value;
     if (isList(value)) return value.map((item, index) => visit(item, [...keys, String(index)]));
     if (isMap(value)) return new Map([...value].map(([name, child]) => [name, visit(child, [...keys, name])]));

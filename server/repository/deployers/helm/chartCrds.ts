@@ -19,7 +19,8 @@ import type { UnitRuleFinding } from "../unitRuleFinding.ts";
 export function findSkippedCrds(request: PreflightRequest): readonly UnitRuleFinding[] {
   const { skippedCrds } = request;
   const changedCrds = skippedCrds.filter(({ value, live }) => "live" in live && isMap(value) && isChangedByChart(value)(live.live));
-  // Saved objects show that a CRD is missing only if they include others of the chart.
+  // Offline, a CRD counts as missing only if the saved objects include other CRDs of the chart. Otherwise CRDs may just
+  // not have been saved.
   const hasSavedCrds = skippedCrds.some(({ live }) => "live" in live && live.source.from === "file");
   const missingCrds = skippedCrds.filter(({ live }) => live.state === "absent" || (live.state === "off" && hasSavedCrds));
   const crds = [...changedCrds, ...missingCrds];
@@ -44,7 +45,10 @@ export function findSkippedCrds(request: PreflightRequest): readonly UnitRuleFin
   ];
 }
 
-/** Counterpart in Go: `installCRDs`. */
+/**
+ * Reports the CRDs of a chart's `crds/` on which a first install with Helm 4 conflicts.
+ * Counterpart in Go: `installCRDs`.
+ */
 export function findCrdConflicts(request: PreflightRequest): readonly UnitRuleFinding[] {
   const { installedCrds, revisions = [], passedFlags, managerNames } = request;
   const conflictingCrds = installedCrds.filter(({ conflicts }) => conflicts.length > 0);
@@ -53,14 +57,15 @@ export function findCrdConflicts(request: PreflightRequest): readonly UnitRuleFi
   const owners = formatList([...new Set(conflicts.map(({ manager }) => getManagerDisplayName(manager, managerNames)))]);
   const fields = formatList([...new Set(conflicts.map((conflict) => formatShortFieldPath(conflict.path)))]);
   const names = formatList(conflictingCrds.map(({ key }) => key.name));
-  // With --skip-crds, Helm does not create the missing ones either.
+  // The advised `--skip-crds` also stops Helm from creating the missing CRDs, so the command must apply those too.
   const crdsToApply = installedCrds.filter((crd) => crd.conflicts.length > 0 || crd.live.state === "absent");
   const command = buildApplyCommand(request, crdsToApply, installedCrds);
   const adviceWithoutCommand = "Install with --skip-crds, which keeps the cluster's CRDs and creates none";
   return [
     {
       rule: applyConflict,
-      // Helm 3 skips a CRD that exists, and before the first install only a flag shows which Helm the pipeline has.
+      // Helm 3 skips an existing CRD. Before the first install, only `--server-side` proves that the pipeline has Helm
+      // 4, so without it this is a warning.
       ...(passedFlags.includes("--server-side") ? { verdict: "fails" } : { verdict: "possiblyFails", severity: "warning" }),
       operation: "Install",
       detail: `Helm 4 applies the chart's crds/ over ${names}, where ${owners} set ${fields} differently`,
@@ -118,7 +123,8 @@ function buildApplyCommand(
     ]);
   const localFiles = files.flatMap((file) => (file?.startsWith(release.chart + path.sep) && release.remote === undefined ? file : []));
   const chartArguments = listChartArguments(release);
-  // Helm 3 prints the files without separators, so that those without their own would run together.
+  // Helm 3's `helm show crds` prints no `---` between files, so it is usable only if each file after the first starts
+  // with its own.
   const isShowable = rendering.helmMajor === 4 || (rendering.crds ?? []).slice(1).every((text) => /^(?:#.*\n|\n){0,40}---/.test(text));
   const appliesFiles = localFiles.length === files.length;
   const parts = appliesFiles

@@ -40,7 +40,10 @@ export const helmCliDeployer: Deployer = {
   },
 };
 
-/** An upgrade deletes what its last release lists, whichever release the object's annotations name. */
+/**
+ * Explains a deletion that also hits another release, which has adopted the object. An upgrade deletes what its own
+ * last release lists, whatever the object's annotations say.
+ */
 function describeLossForAdopter(release: TrackingOwner | undefined, liveObject: Value): Pick<PrunePolicy, "cause"> {
   const adopter = readReleaseAnnotations(liveObject);
   if (release === undefined || adopter === undefined || isSameTrackingOwner(adopter, release)) return {};

@@ -51,7 +51,7 @@ export function predictRemovalOfHook(
   return {
     cause: hook.runsFirst || hook.isDeletedAfter ? cause : `${cause}. The hook creates it again at the end of the upgrade`,
     notPrunedReason: isKept ? `it has ${keepAnnotation}` : undefined,
-    // The hook overwrites the live object, so annotating that by hand is no cure.
+    // The hook overwrites the live object, so a keep annotation that is added by hand would not protect it.
     keepsManualAnnotation: undefined,
     preventPruneAdvice:
       hook.runsFirst && !isRecreatedEmpty

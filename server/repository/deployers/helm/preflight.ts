@@ -47,7 +47,10 @@ function findBlockedRelease(request: PreflightRequest): readonly UnitRuleFinding
   return block(`revision ${number} is ${status}, so the release has no deployed revision`, advice, "keep the release", number);
 }
 
-/** Also applies to tools that embed Helm. */
+/**
+ * Reports the API versions in the last release that the cluster no longer serves. Also used for Flux, which embeds
+ * Helm.
+ */
 export function findRemovedApis(request: PreflightRequest, storageNamespace?: string): readonly UnitRuleFinding[] {
   const { unservedObjects, release } = request;
   if (unservedObjects.length === 0) return [];
@@ -75,7 +78,7 @@ export function findRemovedApis(request: PreflightRequest, storageNamespace?: st
   ];
 }
 
-/** Also applies to tools that embed Helm. */
+/** Reports a release that does not fit into Helm's release Secret. Also used for Flux, which embeds Helm. */
 export function findOversizedRecord({ rendering: { oversizedRelease } }: PreflightRequest): readonly UnitRuleFinding[] {
   if (oversizedRelease === undefined) return [];
   const { bytes, isCertain, parts } = oversizedRelease;

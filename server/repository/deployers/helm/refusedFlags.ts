@@ -3,7 +3,7 @@ import { refusedFlag } from "../../../checks/rules/public.ts";
 import type { PreflightRequest } from "../preflight.ts";
 import type { UnitRuleFinding } from "../unitRuleFinding.ts";
 
-/** What Helm 3 has instead. */
+/** The flags that only Helm 4 has, each with its Helm 3 equivalent if there is one. */
 const helm4OnlyFlags: ReadonlyMap<string, string | undefined> = new Map([
   ["--force-replace", "--force"],
   ["--rollback-on-failure", "--atomic"],
@@ -41,11 +41,12 @@ export function findRefusedFlags({
     );
   if (helmMajor === 4 && flags.includes("--recreate-pods"))
     return refuse("Helm 4 has no --recreate-pods", "Drop it, and restart the pods with kubectl rollout restart", method === "server-side");
-  // The check may have another Helm than the pipeline, so a release that Helm 4 has applied counts for more.
+  // The local Helm may differ from the pipeline's. If the release was last applied server-side, the pipeline has Helm 4
+  // and accepts these flags.
   const unknownFlag = helmMajor === 3 && lastMethod !== "server-side" ? flags.find((flag) => helm4OnlyFlags.has(flag)) : undefined;
   if (unknownFlag === undefined) return [];
   const substitute = helm4OnlyFlags.get(unknownFlag);
-  // These two also tell the check how to predict, as before a move to Helm 4.
+  // `--server-side` and `--force-conflicts` are not reported, since users also pass them to predict a move to Helm 4.
   if (substitute === undefined) return [];
   return refuse(`Helm 3 has no ${unknownFlag}`, `Pass ${substitute}, or upgrade with Helm 4`);
 }

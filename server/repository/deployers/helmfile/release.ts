@@ -58,7 +58,7 @@ export async function renderRelease(
 ): Promise<RenderingWithRelease> {
   const state = await readHelmfileState(document, workspace);
   const writtenEntry = state.releases.find((item) => equalValues(item.value, declaration.value));
-  // A later document replaces this release.
+  // The release is missing from the state if a later document of the helmfile replaces the list of releases.
   if (writtenEntry === undefined) return { rendering: { objects: [], files: new Map() } };
   const releaseEntry = restoreStringScalars(writtenEntry);
   const { value } = releaseEntry;

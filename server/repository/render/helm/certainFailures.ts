@@ -17,7 +17,10 @@ const versionDependentPattern = /function "\w+" not defined|HelmVersion|\bhelm (
 /** Text in values that something replaces before the real Helm sees it: variables, SOPS, vals and argocd-vault-plugin. */
 const unresolvedValuePattern = /\$\{|\$ARGOCD_|ENC\[|\bref\+\w+:|<path:/;
 
-/** `relaxedFailure` is that of the last retry, in which the checks that read unknown inputs were disabled. */
+/**
+ * Converts a Helm failure to a problem, and marks it as certain if the real Helm must fail too. `relaxedFailure` is the
+ * failure of the last retry, in which the checks that read unknown inputs were disabled.
+ */
 export function judgeHelmFailure(
   failure: HelmFailure,
   relaxedFailure: HelmFailure,
@@ -48,7 +51,8 @@ export function judgeHelmFailure(
 
   if (error.includes("execution error at (")) {
     const value = findRejectedValue(error, inputs);
-    // Tracing misses some ways to read a value, so with unread values only a check of a known one is trusted.
+    // Tracing misses some ways in which a template reads a value. So if some values are unknown, the failure is certain
+    // only if the failing check reads a value that the user is known to set.
     if (hasUnknownValues && value === undefined) return problem;
     const detail = quotedError.replace(/^execution error at \([^)]*\): /, "").replace(/\.$/, "");
     const isGuard = inputs.lookups?.edits.some(({ name }) => failingTemplates.has(name)) === true;
@@ -60,7 +64,7 @@ export function judgeHelmFailure(
         : { failure: { detail }, nextStep: value === undefined ? "Set the values that the chart asks for" : "Change or remove the value" }),
     };
   }
-  // A patch number that is only printed cannot make a template fail.
+  // An unknown Kubernetes patch version does not count, since a template that only prints it cannot fail on it.
   const readsUnknownInput = unknownInputs.some(
     (input) => input.name !== kubePatchInputName && input.bodies.some(({ name }) => failingTemplates.has(name)),
   );

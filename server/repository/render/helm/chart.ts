@@ -22,7 +22,10 @@ export interface Chart {
   readonly root: string;
   readonly declaredAt: DeclarationLocation;
   readonly notes: readonly string[];
-  /** Why `helm dependency build` would fail, in which case it is assembled as after an update, and the files that may not be read. */
+  /**
+   * The chart's gaps: files that may not be read, and reasons why `helm dependency build` would fail. In that case the
+   * chart is assembled as `helm dependency update` would leave it.
+   */
   readonly leftOut: readonly RenderProblem[];
 }
 

@@ -106,7 +106,7 @@ export function createChartReader(unsavedTexts: ReadonlyMap<string, string> = ne
       const scope = { root, gitSource, isOptional: name !== "" && name !== "Chart.yaml", isChartArchive: isArchive(name) };
       const refusal = await readSemaphore.run(() => runDiskOperation(file, () => findReadRefusal(file, scope)));
       if (refusal !== undefined && refusal.cause !== "ignored") throwRenderError(toReadProblem(refusal, file));
-      // An ignored folder is entered, since it may hold downloaded charts.
+      // Enter a folder even if Git ignores it, since an ignored `charts/` may hold downloaded dependencies.
       const mayEnter = !entry?.isFile() && (refusal === undefined || !entry?.isSymbolicLink());
       if (!mayEnter || !(await runDiskOperation(file, () => statPath(file))).isDirectory()) {
         if (refusal === undefined) return addOrUnpackFile(name, await readChartFile(file), depth);

@@ -7,12 +7,18 @@ import type { DeployersHelm } from "../../../io/cluster/ports.ts";
 import { findProgramOutsideRoots, findTool, type Tool, toolPathEnvVariables } from "../../../io/files/public.ts";
 import { type IsolationOptions, runIsolated, withPrivateFolder } from "../runIsolated.ts";
 
-/** The program that stands in for the usual one, or else the input that is unknown because none has the deployer's major version. */
+/**
+ * `program`: another Helm to run in place of the default one. `mismatch`: no available Helm has the deployer's major
+ * version, so the version becomes an unknown input. Empty if the default Helm is used as it is.
+ */
 export type HelmChoice = { readonly program?: string; readonly mismatch?: Pick<UnknownTemplateInput, "name" | "nextStep"> };
 
 const majorByPath = new LRUCache<string, Promise<number | undefined>>({ max: 16 });
 
-/** A program that the user has named is never replaced, and none from the workspace is run. */
+/**
+ * Looks on the PATH for a Helm of the deployer's major version. A Helm that the user has configured is never replaced,
+ * and none inside the workspace is run.
+ */
 export async function chooseHelm({ tool, major }: DeployersHelm, options: IsolationOptions): Promise<HelmChoice> {
   const { env = process.env, roots } = options;
   const ownMajor = await findHelmMajor(options);

@@ -22,7 +22,8 @@ export async function findLookupGuard(
   runHelm: HelmRunner,
 ): Promise<LookupGuard | undefined> {
   const bodies = listLookupTaintedBodies(taintedInputs);
-  // A demand for an existing password is judged by the keys of the live Secret instead.
+  // Skip the templates that require an existing password from `lookup`. Whether they fail is decided from the keys of
+  // the live Secret instead.
   const passwordTemplates = new Set(
     objects
       .filter(({ unknownInputs }) => unknownInputs?.some(({ requiredSecretKeys }) => requiredSecretKeys !== undefined))
@@ -42,7 +43,10 @@ export async function findLookupGuard(
   return guards.findLast(({ template }) => result.stderr.includes(`/${template}:`)) ?? guards[0];
 }
 
-/** `required` counts only if it may test the result of the `lookup`. A missing value fails here as well. */
+/**
+ * Whether an action calls `fail`, or calls `required` on what may be the result of a `lookup`. `required` on `.Values`
+ * does not count, since a missing value fails the local rendering too.
+ */
 function mayStopRendering({ code }: TemplateAction): boolean {
   if (/(?<![\w.$])fail\b/.test(code)) return true;
   return /(?<![\w.$])required\b/.test(code) && /\blookup\b|\$\w/.test(code) && !code.includes(".Values.");

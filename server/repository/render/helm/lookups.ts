@@ -15,9 +15,15 @@ export type LookupRequest = Readonly<Record<"apiVersion" | "kind" | "namespace" 
 /** Returns what `lookup` returns, which is an empty map for an absent object. Undefined if that is unknown or may not be shown. */
 export type LookupReader = (request: LookupRequest) => Promise<Value | undefined>;
 
-/** The answer for an API version that the cluster does not serve, on which Helm fails. For a missing kind of a served one it does not. */
+/**
+ * The answer for an API version that the cluster does not serve, on which Helm's `lookup` fails. It does not fail for a
+ * missing kind in a served version.
+ */
 export const unservedApiAnswer = "unserved";
-/** An empty map, as after the CRD is installed. Its spelling tells it from other answers. */
+/**
+ * The template code for `unservedApiAnswer`: an empty map, as `lookup` would return once the CRD is installed. The
+ * space distinguishes it from an ordinary `(dict)`.
+ */
 const unservedApiCode = "(dict )";
 
 export interface LookupResolution {
@@ -77,7 +83,7 @@ export async function resolveLookups(
   return { answers, lookups: { edits: [], actions: new Set() } };
 }
 
-/** Lists the calls, except those that name Secrets. Most calls do, and they are never answered. */
+/** Lists the chart's `lookup` calls, except those for Secrets, which are the most common and are never answered. */
 function listAnswerableCalls({ templates }: HelmInputs): readonly LookupCall[] {
   return [...templates].flatMap(([name, file]) =>
     (file.content.includes("lookup") ? listTemplateActions(file) : []).flatMap((action) => {
@@ -120,8 +126,9 @@ function printTemplateValue(value: Value): string {
 }
 
 /**
- * Rewrites the calls whose requests were all answered. With `reportMisses`, any other request fails the run and names itself. `reached`
- * leaves out the calls without a request, for when Helm stopped before its end.
+ * Rewrites the `lookup` calls whose requests were all answered. In mode `reportMisses`, a request without an answer
+ * fails the run with its arguments in the error. Mode `reached` leaves calls without any request as written, for a run
+ * that failed before it reached them.
  */
 function rewriteCalls(
   { templates }: HelmInputs,

@@ -48,7 +48,8 @@ export async function renderManifest(inputs: HelmInputs, runHelm: HelmRunner): P
   const candidateInputs = findUnknownInputs(inputs);
   const rendering = renderOutput(inputs, candidateInputs, runHelm).then((result) => {
     const { output, notes, idleHooks } = selectHooks(result.output, inputs.release);
-    // Only Helm keeps them out of a release, which can delete an object that has become a hook.
+    // Record the idle hooks only if Helm itself deploys the chart. Helm keeps hooks out of the release, so an upgrade
+    // deletes an object that has become a hook.
     const locatedHooks = (inputs.release.includeHooks ? [] : idleHooks).map((hook) => toIdleHook(inputs.chart, hook));
     return {
       ...result,
@@ -83,7 +84,10 @@ export async function renderManifest(inputs: HelmInputs, runHelm: HelmRunner): P
   };
 }
 
-/** These hooks are not traced, so the annotation is searched for in the template's text. */
+/**
+ * Locates a hook that this operation does not run. Such hooks are not traced, so the annotation is searched for in the
+ * template's text.
+ */
 function toIdleHook(chart: Chart, { locatedValue: { value }, template }: HelmObject): IdleHook {
   const [apiVersion = "", kind = ""] = ["apiVersion", "kind"].map((key) => stringAt(value, key));
   const [namespace, name = ""] = ["namespace", "name"].map((key) => stringAt(value, "metadata", key));
@@ -99,7 +103,10 @@ function createLookupGuardGap({ chart }: HelmInputs, { template, action }: Looku
   return { ...createRenderGap(location, `Helm may fail: a check in ${name} depends on a lookup that was not answered`), kinds: [] };
 }
 
-/** The failure is certain unless an unknown input may keep the real Helm from reaching the call. */
+/**
+ * Reports a `lookup` in an API version that the cluster does not serve. The failure is certain unless an unknown input
+ * may keep the real Helm from reaching the call.
+ */
 function reportUnservedLookup(inputs: HelmInputs): readonly RenderProblem[] {
   const { chart, lookups, layers } = inputs;
   if (lookups?.unserved === undefined) return [];
@@ -122,7 +129,10 @@ function reportUnservedLookup(inputs: HelmInputs): readonly RenderProblem[] {
   return [{ ...gap, kinds: [], ...(isInChartCrds && { isUpgradeOnly: true }), ...(!mayBeSkipped && { failure }) }];
 }
 
-/** A place in a packed or fetched chart is reported where that chart is declared. `name` counts from the template's own chart. */
+/**
+ * Locates a range in a template. For a packed or fetched chart, returns the place where that chart is declared. `name`
+ * is relative to the template's own chart or subchart.
+ */
 function locateInTemplate(chart: Chart, template: string, range: Range): FileRange & { readonly name: string } {
   const [[scope], file] = [findChartScopesOfFile(chart, template), chart.files.get(template)];
   const location = file === undefined || scope?.isReadOnly ? (scope ?? chart).declaredAt : { file: file.file, range };

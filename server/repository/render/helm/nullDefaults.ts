@@ -1,6 +1,7 @@
 /**
- * Finds the fields that a deployer with another major version of Helm may render differently. The versions disagree on whether templates
- * see a default that is null, so the chart is rendered once without those nulls, and once with them as a user's values, which both keep.
+ * Finds the fields that a deployer with another major version of Helm may render differently. Helm 3 and 4 disagree on
+ * whether templates see a default value that is null. So the chart is rendered once without those nulls, and once with
+ * them passed as user values, which both versions keep.
  */
 
 import { equalValues } from "../../../../shared/fieldpath/compare.ts";
@@ -54,7 +55,8 @@ export async function markNullDependentFields(
         if (own && other) collectDifferences(own.locatedValue.value, other.locatedValue.value, "", differences);
       }
       if (differences.fields.length + differences.incomplete.length === 0) return object;
-      // A random value differs too, and keeps the input that it has, since the first one counts.
+      // A random value also differs between the runs. Append this input last, because a field is attributed to the
+      // first input that lists it.
       return { ...object, unknownInputs: [...(object.unknownInputs ?? []), { ...input, ...differences }] };
     }),
   };

@@ -39,7 +39,10 @@ export interface MarkerRunResult {
   readonly hasRandomValues: boolean;
 }
 
-/** Runs beside the first run of Helm, and waits for its `objects` only if they decide whether another run is needed. */
+/**
+ * Runs Helm with marker comments, in parallel with the first run. Waits for that run's `objects` only if they decide
+ * whether another run is needed.
+ */
 export async function runHelmWithMarkers(
   inputs: HelmInputs,
   candidateInputs: readonly UnknownChartInput[],

@@ -57,7 +57,7 @@ export interface Release {
    * For a release declared in `.field-ownership.yaml`, the settings that the file gives it. They may differ between releases of one chart.
    */
   readonly rules?: ResolvedProjectConfig;
-  /** Nothing names the release. It was chosen because the cluster has no other of this chart. */
+  /** Set if no file or flag names the release, and it was chosen as the cluster's only release of this chart. */
   readonly isOnlyInCluster?: true;
   /** The Flux or Argo CD object that declares the release. */
   readonly deployer?: DeployerObject;

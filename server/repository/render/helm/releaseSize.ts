@@ -30,7 +30,8 @@ export async function findOversizedRelease(
   const values = layers
     .flatMap(({ name, content }) => (name.startsWith("chart/charts/") ? [] : content.replace(/^[ \t]*#.*/gm, "")))
     .join("");
-  // A file is in base64 twice, and gzip only makes text smaller.
+  // Skip the compression for a small release. A file is base64-encoded twice, which less than doubles its size, and
+  // gzip only shrinks it.
   if (files.reduce((sum, [, { content }]) => sum + content.length, manifest.length + values.length) < maxReleaseBytes / 2) return undefined;
   const isIgnored = parseHelmIgnore(ignoreFile === undefined ? "" : getChartFileText(ignoreFile));
   const parts = [
@@ -56,8 +57,8 @@ async function measure(text: string, level: number): Promise<number> {
 }
 
 /**
- * Returns a test for a file's name. Unlike in Git, a rule with "!" ignores whatever it does not match. A rule that is not understood is
- * taken to match, so that no error rests on it.
+ * Parses .helmignore into a test for a file's name. Unlike in Git, a rule with "!" ignores whatever it does not match.
+ * An unsupported rule is assumed to match, so that it cannot cause a false `release-too-large` error.
  */
 function parseHelmIgnore(text: string): (name: string) => boolean {
   const lines = ["templates/.?*", ...text.split("\n", 1_000).map((line) => line.trim())].filter((line) => /^[^#]/.test(line));

@@ -65,7 +65,7 @@ export function createChartRenderer(): Renderer<Release, ChartOptions> {
 
   async function renderLoadedChart(offlineInputs: HelmInputs, options: ChartOptions): Promise<Omit<Rendering, "files">> {
     const { release, chart, layers } = offlineInputs;
-    // The editor's setting can name another Helm at any time.
+    // The Helm program is part of the cache key, because the editor's setting can change it at any time.
     const program = options.env?.[toolPathEnvVariables.helm];
     const key = JSON.stringify([program, chart.location, release.namespace, release.name, layers.map(({ file }) => file)]);
     const offlineDigest = hashHelmInputs(offlineInputs);
@@ -129,7 +129,7 @@ export function createChartRenderer(): Renderer<Release, ChartOptions> {
         files = collectSourceFileTexts(loadedInputs);
         for (const template of templates.values()) refuseLockedFile(template.file, getChartFileText(template));
         hasGuessedInputs = (mayBeInstall && hasRelease === undefined) || chart.leftOut.length > 0;
-        // helmfile passes --reset-values.
+        // Only the plain helm command reuses stored values: helmfile passes --reset-values.
         mayReuseValues = storedValuesFacts.storedValues === "unread" && options.isHelmCommand !== false;
         if (!options.trusted)
           throw new RenderError("kubectl", "a chart needs helm, which runs in trusted workspaces only", chart.declaredAt);

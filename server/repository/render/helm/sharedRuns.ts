@@ -17,14 +17,17 @@ type RunResult = ProgramResult | { readonly unusable: string };
 /** By the digest of its command, the result of a run. It is undefined if the run has failed. */
 export type SharedHelmRuns = LRUCache<string, Promise<ProgramResult | undefined>>;
 
-/** A larger output goes only to those who wait for it already. */
+/** A larger output is not cached. It is shared only with the callers that already wait for it. */
 const maxKeptOutputBytes = 256 * 1024;
 
 export function createSharedHelmRuns(): SharedHelmRuns {
   return new LRUCache({ max: 64 });
 }
 
-/** A failure is not shared, since it may come from another caller's abort or time limit. */
+/**
+ * Returns the result of an earlier identical run, or else runs Helm. A failure is not shared, since it may come from
+ * another caller's abort or time limit.
+ */
 export async function reuseOrRun(
   runs: SharedHelmRuns,
   command: HelmCommand,

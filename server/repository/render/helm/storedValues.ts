@@ -109,7 +109,10 @@ export function maskSecretStoredValues(
   });
 }
 
-/** `shownTexts`: what the last release shows to anyone who may read its objects. */
+/**
+ * Creates a test for whether a text reveals a stored value that the last release did not show. `shownTexts`: the texts
+ * that anyone who may read its objects can see.
+ */
 function createRevealsSecretPredicate({ values }: StoredRelease, shownTexts: readonly string[]): (text: string) => boolean {
   const publicTexts = new Set(shownTexts);
   const joinedPublicTexts = [...publicTexts].join("\n");
@@ -158,7 +161,8 @@ function listDroppedValues(storedValues: Value, { flags }: Release, layers: read
     const isPartlySet = flagPaths.some((flagPath) => startsWithKeys(flagPath, keys));
     if (!isMerged) return isPartlySet || equalValues(newValue ?? null, storedValue) ? [] : [keys];
     const droppedPaths = [...storedValue].flatMap(([key, child]) => visit(child, [...keys, key]));
-    // Below a key that neither the chart nor the user has, the keys are the release's own data.
+    // If neither the chart nor the user's values have this map, report only its key. The keys inside it come from the
+    // stored values, which must not be shown.
     return droppedPaths.length > 0 && keys.length > 0 && newValue === undefined && !isPartlySet ? [keys] : droppedPaths;
   }
   return visit(storedValues, []).map((keys) => keys.join("."));

@@ -1,4 +1,7 @@
-/** Tells what a chart knows of the user's values, and proves by rendering whether one of them has any effect. */
+/**
+ * Lists the user's values and the chart's defaults, and tests by rendering whether a given value has any effect on the
+ * output.
+ */
 import { getOrCompute } from "../../../../shared/fieldpath/collections.ts";
 import { printJson } from "../../../../shared/fieldpath/json.ts";
 import { isCollection, isList, isMap, mapChildren, type Value, withEntry } from "../../../../shared/fieldpath/value.ts";
@@ -20,7 +23,10 @@ export function createValuesProbe({ release, chart, templates, layers }: HelmInp
   );
   let runCount = 0;
 
-  /** Undefined if Helm fails, and null if it was not run. */
+  /**
+   * Renders the chart with one value changed, and returns the output's lines. Undefined if Helm fails, and null if it
+   * was not run.
+   */
   async function renderLines(keys: readonly string[], change: (value: Value) => Value | undefined) {
     if (++runCount > maxRuns) return null;
     const print = (layer: ValuesLayer): string =>
@@ -80,7 +86,10 @@ function changeAt(value: Value, [key, ...innerKeys]: readonly string[], change: 
   return withEntry(value, key, changeAt(value.get(key) ?? null, innerKeys, change));
 }
 
-/** Removing a value is not enough, since it may equal the chart's default. */
+/**
+ * Returns a different value of the same shape. Testing only a value's removal is not enough, since it may equal the
+ * chart's default.
+ */
 function alterValue(value: Value): Value {
   if (isCollection(value)) return isList(value) && value.length === 0 ? ["x"] : mapChildren(value, alterValue);
   if (typeof value === "boolean") return !value;

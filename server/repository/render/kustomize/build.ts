@@ -28,7 +28,7 @@ export interface KustomizeBuild {
   locateFields(plainObjects: Promise<readonly Value[]>): Promise<readonly RenderedObject[]>;
 }
 
-/** `digest` stands for all that the tree was read from, wherever its repository lies. */
+/** `digest` identifies all inputs of the tree, independently of the repository's location on disk. */
 export function createKustomizeBuild(
   root: KustomizeLayer,
   queueBuild: QueueBuild,

@@ -50,7 +50,7 @@ export function createBuildQueue(): QueueBuild {
     isMerging ||= runCount + waitingBuilds.length >= minBuildsToMerge;
     while (waitingBuilds.length > 0 && runCount < cores) {
       const isFull = waitingBuilds.reduce((sum, { objectCount }) => sum + objectCount, 0) >= maxObjectsPerRun;
-      // The results of a run that is under way will bring more builds too.
+      // Hold back a run that is not full while half the cores are busy: the running builds will lead to more requests.
       if (isMerging && !isFull && runCount >= Math.ceil(cores / 2)) return;
       if (isMerging && !isFull && !isIdle && performance.now() - (waitingBuilds[0]?.queuedAt ?? 0) < maxWaitMs) {
         startRunsWhenIdle();
@@ -87,7 +87,8 @@ export function createBuildQueue(): QueueBuild {
     const output = await runKustomize(mergeTrees(builds.map(({ copy }) => copy)), first.options);
     const failingBuild = "stderr" in output ? builds[findFailingMember(output.stderr ?? "") ?? -1] : undefined;
     if (failingBuild === undefined) return distribute(builds, output);
-    // Only one retry, so that a tree that many builds share and that is broken does not cost two runs for each.
+    // Retry the merged run only once. Otherwise a broken base that many builds share would cost two runs for each of
+    // them.
     void runAlone(failingBuild);
     const others = builds.filter((build) => build !== failingBuild);
     distribute(others, await runKustomize(mergeTrees(others.map(({ copy }) => copy)), first.options));

@@ -10,7 +10,8 @@ export function explainCertainFailure(problem: string, layers: readonly Kustomiz
   const documents = layers.flatMap(({ resources }) => listDocuments(resources));
   const patches = layers.flatMap(listPatches);
   const explain = (detail: string, nextStep: string, cause: LocatedValue | undefined) => {
-    // SOPS may have encrypted the very fields that kustomize misses.
+    // If the cause is a SOPS-encrypted document, the failure is uncertain: the fields that kustomize misses may be
+    // encrypted.
     if (getFields(cause).has("sops")) return undefined;
     return { failure: { detail }, nextStep, ...(cause && locateKey(cause)) };
   };

@@ -181,7 +181,7 @@ function canConcatenate({ text, documents }: ReferencedFile): boolean {
   return documents.length > 0 && areObjects && text.endsWith("\n") && !/^--- |[\uFEFF\uFFFD]/.test(text);
 }
 
-/** Returns what stands for a part of a kustomization in the copy. */
+/** Converts a part of a kustomization to its value in the sanitized copy. */
 type Copier = (part: LocatedValue) => Value;
 /** Prints a file with sentinels; undefined if the copy has none. */
 type PrintTraced = (file: ReferencedFile) => string | undefined;

@@ -1,6 +1,7 @@
 /**
- * kustomize keeps both of two equal keys of an object, and fails when it prints them. So a duplicate does no harm if it never reaches the
- * output: kustomize rewrites annotations, and a patch or a generator may merge the map or delete the object.
+ * Finds the duplicate keys that make kustomize fail. kustomize keeps both keys and fails only when it prints the
+ * object. So a duplicate is harmless if it never reaches the output: kustomize rewrites annotations, and a patch or a
+ * generator may merge the map or delete the object.
  */
 import { type LocatedValue, listFieldsAt } from "../locatedValues.ts";
 import type { RenderProblem } from "../model.ts";

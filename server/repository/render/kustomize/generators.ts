@@ -1,6 +1,6 @@
 /**
- * Stands in for generator plugins, which are never run. The known ones only decrypt the files that they list. Of any other nothing is known,
- * so the rest is built without it.
+ * Replaces generator plugins, which are never run. KSOPS and SopsSecretGenerator only decrypt the files that they list,
+ * so those files are used instead. For any other plugin, the kustomization is built without its output.
  */
 import { isList, isMap, listAt, stringAt, stringsAt, type Value, valueAt } from "../../../../shared/fieldpath/value.ts";
 import { type LocatedValue, locateValueOnly, parseInlineDocuments } from "../locatedValues.ts";
@@ -35,7 +35,10 @@ function ignoreRenderError(error: unknown): undefined {
   if (!(error instanceof RenderError)) throw error;
 }
 
-/** Returns, for an entry of `generators`, the files that can be built as resources in its place, and what is missing then. */
+/**
+ * Replaces an entry of `generators` with the files that can be built as resources instead, and a problem for each
+ * output that is missing.
+ */
 export async function replaceGenerator(entry: LocatedValue, readInput: ReadInput): Promise<readonly (ReferencedFile | RenderProblem)[]> {
   const describeUnknown = (name: string): RenderProblem => ({
     code: "plugin",
@@ -70,7 +73,10 @@ function isEncrypted({ text, documents }: ReferencedFile): boolean {
   return text.includes("ENC[") && (documents.length === 0 || documents.some(({ value }) => isMap(valueAt(value, "sops"))));
 }
 
-/** The problem is reported at the generator, since a code frame of the file would show its secrets. */
+/**
+ * Reports a file that the generator should decrypt but that is not encrypted. The problem is located at the generator,
+ * since a code frame of the file would show its secrets.
+ */
 function describePlainFile(name: string, generatorKind: string, entry: LocatedValue): RenderProblem {
   return {
     code: "broken",

@@ -217,7 +217,10 @@ function listReferences(object: Value): readonly Value[] {
   return kind === "APIService" ? referenceAt(object, "spec", "service") : [];
 }
 
-/** Whether a reference names a moved object and another namespace than its new one. It may stand in a kustomization that sets none. */
+/**
+ * Whether kustomize would rewrite a reference, because it names an object whose namespace was set, and has another
+ * namespace. The reference may be in a kustomization that sets no namespace itself.
+ */
 function hasReferenceToRewrite(objects: readonly TransformedObject[]): boolean {
   const movedObjects = objects.filter(
     ({ isMoved, value }) => isMoved && /^(?:Service|ServiceAccount|ConfigMap)$/.test(stringAt(value, "kind") ?? ""),

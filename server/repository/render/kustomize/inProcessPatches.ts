@@ -17,10 +17,15 @@ interface PatchedObject {
   readonly sources: Map<string, FieldSource>;
 }
 
-/** Returns false if only kustomize can tell the result. The object is of no use then. */
+/**
+ * Patches the object in place. Returns false if only kustomize can tell the result; the object may then be half patched
+ * and must be discarded.
+ */
 type Patch = (object: PatchedObject) => boolean;
 
-/** kustomize reads a comment in JSON as the schema of its field. */
+/**
+ * kustomize reads a YAML comment that contains JSON as the OpenAPI schema of its field, which can change how it merges.
+ */
 const schemaCommentPattern = /#[# \t]{0,99}\{/;
 
 /** Applies a layer's `patches` to its objects. Returns false if they need kustomize. `root` is the tree that the objects come from. */
@@ -42,7 +47,10 @@ function hasSchemaComment(root: KustomizeLayer): boolean {
   );
 }
 
-/** Each field of a target is a regular expression. Only names are known here, in which a dot stands for any character. */
+/**
+ * Converts a patch's `target` to a predicate. kustomize treats each of its fields as a regular expression, but only
+ * plain names are supported here, with a dot matching any character. Undefined for anything else.
+ */
 function readTarget(target: Value | undefined): ((object: Value) => boolean) | undefined {
   // kustomize also matches the name that a Namespace had before `namespace` renamed it.
   if (!isMap(target) || !/^(?!Namespace$)\w+$/.test(stringAt(target, "kind") ?? "")) return undefined;
@@ -69,7 +77,10 @@ function getGroup(object: Value): string {
   return version === undefined ? "" : group;
 }
 
-/** A merge removes some nulls anywhere in the object, and uses the schema of any built-in object that it finds inside. */
+/**
+ * Whether the object is a custom resource that a plain merge handles as kustomize does. It may contain no null, some of
+ * which kustomize's merge removes, and no embedded Kubernetes object, whose schema kustomize would use.
+ */
 function isPlainCustomResource(object: Value): boolean {
   const isPlain = (value: Value): boolean =>
     value !== null &&

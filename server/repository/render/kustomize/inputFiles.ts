@@ -100,7 +100,10 @@ interface SharedParse {
   readonly documents: readonly LocatedValue[];
 }
 
-/** The parses of large files, for as long as a rendering holds a document. Every cluster of a repository builds the same bundles of CRDs. */
+/**
+ * Shares the parses of large files for as long as a rendering holds one of their documents, because each cluster of a
+ * repository typically builds the same CRD bundles.
+ */
 const sharedParses = new LRUCache<string, WeakRef<SharedParse>>({ max: 256 });
 const parseByDocument = new WeakMap<LocatedValue, SharedParse>();
 
@@ -148,7 +151,8 @@ const maxQuotedLength = 200;
 
 export function throwReadError(error: unknown, referrer: LocatedValue | undefined, file: string): never {
   const failure = isMissingFileError(error) ? { missingPath: file } : undefined;
-  // An entry that is indented too far continues the one above it, and only the whole of it shows that.
+  // An entry that is indented too far continues the one above it, giving "a.yaml - b.yaml". Quote the whole entry then,
+  // since its base name would hide the mistake.
   const entry = typeof referrer?.value === "string" ? referrer.value : "";
   const name = entry.includes(" - ") && entry.length <= maxQuotedLength ? `"${entry}"` : path.basename(file);
   throwInputError("broken", `${name} ${describeReadError(error)}`, referrer ?? file, failure);

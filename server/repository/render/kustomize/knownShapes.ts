@@ -122,6 +122,6 @@ function isNull(nodeOrAlias: YamlNode): boolean {
 export function isSafeText(text: string): boolean {
   if (unpreservedText.test(text) || /^(?:|y|n|yes|no|on|off|true|false|null|~|<<|[-+]?\.(?:inf|nan))$/i.test(text)) return false;
   const mayBeNumberOrDate = /^[-+.]{0,2}\d/.test(text) && /^[-+.\d_:eEtTzZ ]*$|^[-+]?0[xob]/i.test(text);
-  // An address or a version has several dots.
+  // Text with several dots, such as an IP address or a version, is not a number.
   return !mayBeNumberOrDate || /^\d+\.\d+\.\d/.test(text);
 }

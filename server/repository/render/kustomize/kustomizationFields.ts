@@ -69,7 +69,10 @@ const allowedKeys: ReadonlySet<string> = new Set([
   ...["commonLabels", "commonAnnotations", "generatorOptions", "helmGlobals", "openapi"],
 ]);
 
-/** The same for the entries that reference files. */
+/**
+ * The allowed keys within the entries that reference files. As with `allowedKeys`, any other spelling refuses the
+ * build.
+ */
 const allowedSubKeysByKey: ReadonlyMap<string, readonly string[]> = new Map([
   ["helmGlobals", ["chartHome", "configHome"]],
   ["helmCharts", chartKeys],
@@ -116,7 +119,9 @@ export function refuseMalformedLists(fields: ReadonlyMap<string, LocatedValue>):
   }
 }
 
-/** Whether kustomize rejects a kustomization as empty. An empty list is enough for it. */
+/**
+ * Whether kustomize rejects a kustomization as empty. One that has an empty list, such as `resources: []`, is accepted.
+ */
 export function hasNoContent(fields: ReadonlyMap<string, LocatedValue>): boolean {
   return [...fields].every(
     ([name, { value }]) =>

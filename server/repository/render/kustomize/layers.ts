@@ -200,7 +200,7 @@ function createLayerReader(options: KustomizeReadOptions, inputReader: Kustomize
     referrer: LocatedValue | undefined,
     overrides: DeployerBuildOptions | undefined,
   ): Promise<Pick<KustomizeLayer, "file" | "fields">> {
-    // Flux generates a kustomization in place of one that it does not get.
+    // Flux generates a kustomization if its artifact lacks one, as it does if Git ignores the file.
     const scope = { root: options.top, gitSource: overrides?.listResources && options.gitSource };
     const isPresent = async (file: string): Promise<boolean> => (await isFile(file)) && !(await isLackedByDeployer(file, scope));
     const existenceFlags = await Promise.all(kustomizationNames.map((name) => isPresent(path.join(folder, name))));
@@ -276,7 +276,8 @@ function createLayerReader(options: KustomizeReadOptions, inputReader: Kustomize
     for (const [childFolder] of folders) inheritNamespace(folder, childFolder, namespace);
     return {
       file,
-      // kustomize would run programs for these.
+      // Drop these fields, for which kustomize would run Helm or plugins. Their objects are already among the
+      // resources.
       fields: new Map([...fields].filter(([name]) => !["helmCharts", "helmGlobals", "generators"].includes(name))),
       isEditedByDeployer: [...fields].some(([name, field]) => originalFields.get(name) !== field),
       isComponent: fields.get("kind")?.value === "Component",

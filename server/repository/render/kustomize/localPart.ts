@@ -81,7 +81,8 @@ export function extractTreeWithoutRemotes(root: KustomizeLayer): TreeWithoutRemo
     components: layer.components.map(toLocalLayer),
   }));
   const localRoot = toLocalLayer(root);
-  // A dropped entry may be for a local object under its new name.
+  // If a layer renames objects, a dropped entry may have targeted a local object by its new name, so the result is
+  // uncertain.
   return hasLocalAndRemotePatch || (renamingLayers.length > 0 && leftOut.length > 0) ? undefined : { root: localRoot, leftOut };
 }
 

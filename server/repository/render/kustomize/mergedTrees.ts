@@ -38,7 +38,10 @@ export function countMergeableObjects(
   return objects.length + layers.flatMap(({ fields }) => listEntries(fields, "configMapGenerator", "secretGenerator")).length;
 }
 
-/** A patch could set an empty namespace, which looks like none once it has the prefix. */
+/**
+ * Whether a layer can share a run. It cannot if it has a build-wide field, or if a patch touches `metadata.namespace`:
+ * an empty namespace could not be told from a missing one once it has the member's prefix.
+ */
 function isMergeableLayer({ fields, inputs }: KustomizeLayer): boolean {
   const patchTexts = [
     ...["patches", "patchesJson6902", "replacements"].map((name) => printJson(fields.get(name)?.value ?? null)),
@@ -51,7 +54,10 @@ function isPatchList({ value }: LocatedValue): boolean {
   return stringAt(value, "kind") === undefined;
 }
 
-/** Whether an object can neither name objects of another namespace nor be named by them. A local object would do so unseen. */
+/**
+ * Whether an object can neither refer to objects of another namespace nor be referred to by them. A `local-config`
+ * object does not qualify, because it is missing from the output, where that is checked again.
+ */
 function staysInNamespace(object: Value): boolean {
   return (
     !isClusterScoped(object) &&
@@ -90,7 +96,8 @@ export function splitObjects(objects: readonly Value[]): ReadonlyMap<number, rea
   for (const object of objects) {
     const metadata = valueAt(object, "metadata");
     const [, member, namespace = ""] = markedNamespace.exec(stringAt(metadata, "namespace") ?? "") ?? [];
-    // A patch has changed a kind, so the members may have seen each other.
+    // Discard the whole run if an object is no longer confined to its namespace, as after a patch that changes its
+    // kind. The members may then have affected each other.
     if (member === undefined || !isMap(object) || !isMap(metadata) || !staysInNamespace(object)) return new Map();
     const restoredMetadata = withEntry(metadata, "namespace", namespace || undefined);
     getOrCompute(objectsByMember, Number(member), (): Value[] => []).push(new Map(object).set("metadata", restoredMetadata));
@@ -101,7 +108,7 @@ export function splitObjects(objects: readonly Value[]): ReadonlyMap<number, rea
 function isUnaffectedByPrefix(objects: readonly Value[]): boolean {
   const namespaces = new Set(objects.map((object) => stringAt(object, "metadata", "namespace")));
   return (
-    // kustomize takes no namespace for `default`, but only without the prefix.
+    // kustomize treats a missing namespace as `default`, but the two differ once they have the prefix.
     !(namespaces.has(undefined) && namespaces.has("default")) &&
     // The prefix turns any scalar into a string, and an unusual first character sorts differently.
     [...namespaces].every((namespace) => namespace === undefined || (/^[a-z$]/.test(namespace) && isSafeText(namespace))) &&

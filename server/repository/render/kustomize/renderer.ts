@@ -93,7 +93,7 @@ export function createKustomizeRenderer(): Renderer<string, KustomizeRenderOptio
     const objects = await objectsPromise.catch((error: unknown) => {
       throw error instanceof RenderError && error.refusal.code === "failed" ? leftOut : error;
     });
-    // The built names, since references have the same prefixes and hashes.
+    // Use the names from the build's output, since references there have the same prefixes and hash suffixes.
     const localNames = new Set(objects.map(({ value }) => formatKindAndName(value)));
     const gaps = objects.map((object) => explainRemoteDependency(object, localNames));
     const certainObjects = objects.filter((_, index) => gaps[index] === undefined);
@@ -130,7 +130,7 @@ export function canRenderWithoutRemotes(root: KustomizeLayer): boolean {
 function explainRemoteDependency({ value, sources }: RenderedObject, localNames: ReadonlySet<string>): RenderProblem | undefined {
   const [name, source] = [listExternalReferences(value, localNames)[0]?.name, sources.get("")];
   if (name === undefined) return undefined;
-  // Without the name, reports fold the many objects that have this gap.
+  // Omit the referenced object's name, so that reports can group the many objects with this gap under one message.
   const message = `it names a ${name.split(" ")[0]} that may come from elsewhere under another name`;
   return { code: "remote", message, file: source?.file ?? "", range: source?.value ?? { start: 0, end: 0 } };
 }

@@ -49,7 +49,7 @@ export async function standInForSecretInput(
   const text = `${marker}=${marker}\n`;
   const problem: RenderProblem = {
     code: "unread",
-    // One wording for both causes, since a base and its head are compared by their messages.
+    // Use one message for both causes, because the gaps of the base and head revisions are compared by their messages.
     message: `a generated Secret reads ${path.basename(file)}, which is missing or ignored by Git`,
     kinds: ["Secret"],
     ...locateValueOnly(entry),

@@ -4,12 +4,15 @@ import type { KustomizeOutput } from "./runKustomize.ts";
 
 export type SharedKustomizeOutputs = LRUCache<string, Promise<KustomizeOutput>>;
 
-/** They ask for a build at about the same time, so the latest few are enough. */
+/** The base, the head and the editor request a build at about the same time, so a small cache is enough. */
 export function createSharedKustomizeOutputs(): SharedKustomizeOutputs {
   return new LRUCache({ max: 16 });
 }
 
-/** `key` stands for all inputs of the build. An error is not shared, since it names the files of one copy. */
+/**
+ * Returns the output of an earlier build with the same `key`, which identifies all inputs, or else builds. An error is
+ * not shared, since it names the files of one copy.
+ */
 export async function reuseOrBuild(
   outputs: SharedKustomizeOutputs | undefined,
   key: string,

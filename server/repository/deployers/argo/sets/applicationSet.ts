@@ -106,7 +106,11 @@ async function generateApplications(spec: Value | undefined, repository: Reposit
   };
 }
 
-/** An Application takes its resources along unless the set says otherwise. Counterpart in Go: `RenderTemplateParams`. */
+/**
+ * Adds the finalizer that deletes an Application's resources with it, unless the template has finalizers or the set has
+ * `preserveResourcesOnDeletion`.
+ * Counterpart in Go: `RenderTemplateParams`.
+ */
 function addDefaultFinalizer(template: ValueMap, spec: Value | undefined): ValueMap {
   const preservesResources = valueAt(spec, "syncPolicy", "preserveResourcesOnDeletion") === true;
   return preservesResources || listFinalizers(template).length > 0 ? template : withFinalizers(template, [resourcesFinalizer]);
@@ -134,11 +138,13 @@ function refuseGoSyntax(template: Value, generatesSeveral: boolean): void {
     ["spec", "destination", "namespace"],
   ];
   for (const text of keyPaths.flatMap((keys) => stringAt(template, ...keys) ?? [])) {
-    // Helm's own objects mean that the file is a template of a chart.
+    // Skip `.Values`, `.Release` and `.Chart`: they mean that the file is a Helm template, which is rendered before
+    // Argo CD sees it.
     const [, name] = /\{\{ ?\.(?!Values|Release|Chart)([\w.]{1,60}) ?\}\}/.exec(text) ?? [];
     if (name === undefined) continue;
     const nextStep = `Write {{ ${name === "path.path" ? "path" : name} }}, or set goTemplate: true`;
-    // Applications of one name are skipped, and the controller goes on to delete. With only one, it stops at the invalid name.
+    // If several Applications get the same unexpanded name, the controller skips them as duplicates and then deletes
+    // the existing ones. With a single Application, it stops at the invalid name and deletes nothing.
     const dropsApplications = generatesSeveral && text === stringAt(template, "metadata", "name") && !/\{\{ ?\w/.test(text);
     throw new GenerationError({
       reason: `lacks goTemplate: true, so {{ .${name} }} stays as text`,

@@ -1,6 +1,7 @@
 /**
- * The empty values that Argo CD removes from an Application, because it writes it back through its Go type whenever it syncs it. An
- * ApplicationSet loses those of its template at each refresh by a webhook, which counts once it has happened.
+ * Lists the empty values that Argo CD removes from an Application, because each sync writes it back through its Go
+ * type. A webhook refresh does the same to an ApplicationSet's template, which is assumed only if managedFields shows
+ * such a write.
  * Counterparts in Go: `SetAppOperation` and `NormalizeSource`.
  */
 import { isList, isMap, type Value, valueAt } from "../../../../../shared/fieldpath/value.ts";
@@ -11,7 +12,10 @@ import { type ApplyRequest, identifyObject } from "../../deployer.ts";
 import { maxFieldSelectors } from "../../fieldSelectors.ts";
 import { isVersionAtLeast } from "../version.ts";
 
-/** `isOutOfSync`: whether the parent reports a difference in this object, which stands in for an unknown version. */
+/**
+ * `isOutOfSync`: whether the parent Application reports a difference in this object. If Argo CD's version is unknown,
+ * that is taken as a sign of one before 3.4, which also drops false options of `automated`.
+ */
 export function listDiscardedFields(request: ApplyRequest, isOutOfSync: boolean): readonly FieldSelector[] {
   const { group, kind } = identifyObject(request);
   const { manifest, live } = request;
@@ -35,7 +39,10 @@ export function listDiscardedFields(request: ApplyRequest, isOutOfSync: boolean)
     .map((keys) => keys.map(String));
 }
 
-/** Fields that are pointers or always written, and those whose content is not Argo CD's to interpret. */
+/**
+ * The keys whose empty values survive: fields that are pointers or lack `omitempty` in Go, and fields whose content
+ * Argo CD does not interpret.
+ */
 const keptKeys: ReadonlySet<string> = new Set([
   ...["project", "repoURL", "kind", "enabled", "revisionHistoryLimit", "factor", "count"],
   ...["valuesObject", "plugin", "jsonnet", "info", "commonLabels", "commonAnnotations", "managedNamespaceMetadata"],

@@ -164,11 +164,12 @@ function parseTemplate(text: string): readonly TemplateNode[] {
     [position, trimsNextText] = [end + 2, /\s-$/.test(actionText)];
     const tokens: string[] = actionText.replace(/^-\s|\s-$/g, "").match(/"[^"]*"|`[^`]*`|[()|]|[^\s()|,]+/g) ?? [];
     if (tokens[0]?.startsWith("/*")) {
-      // A comment that contains "}}" goes on, and what follows in it is no action.
+      // If the comment does not end here, it contains "}}". That is not supported, since the rest of the comment could
+      // be mistaken for actions.
       if (!tokens.at(-1)?.endsWith("*/")) throwUnsupported();
       continue;
     }
-    // The same holds for a string.
+    // An unclosed quote means a string that contains "}}", which is not supported either.
     if (/["`]/.test(actionText.replace(/"[^"]*"|`[^`]*`/g, ""))) throwUnsupported();
     if (tokens.length === 1) refuseOldSyntax(tokens[0] ?? "", text);
     if (tokens[0] === "end") {
@@ -196,7 +197,10 @@ function parseTemplate(text: string): readonly TemplateNode[] {
   return openBlocks.length === 0 ? rootNodes : throwUnsupported();
 }
 
-/** Go takes a parameter that is written without its dot for a function, which is not defined or lacks its arguments. */
+/**
+ * Rejects `{{ name }}` under `goTemplate: true`. Without the dot, Go takes the word for a function, which is undefined
+ * or lacks its arguments.
+ */
 function refuseOldSyntax(token: string, text: string): void {
   const [word] = /^[a-zA-Z]\w*/.exec(token) ?? [];
   if (word === undefined || bareWords.has(word)) return;

@@ -23,7 +23,10 @@ export class GenerationError extends Error {
   }
 }
 
-/** Finds the cause in the set's text. One that was itself generated is not there, and the set stands for it. */
+/**
+ * Finds the cause in the ApplicationSet's text. Returns the whole set if the cause is a generated value that is not in
+ * the text.
+ */
 export function locateRejection(applicationSet: LocatedValue, { cause, key }: SetRejection): LocatedValue {
   const candidates = [applicationSet];
   // An array iterator also visits the items that are added during the loop.

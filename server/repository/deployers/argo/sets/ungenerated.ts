@@ -22,7 +22,10 @@ export function getSetPrunePolicy(applicationSet: Value): PrunePolicy {
   };
 }
 
-/** `isDeployedHere`: a unit of this cluster applies the set, so it is not meant for another one. */
+/**
+ * Finds the live Applications that the set owns and no longer generates. `isDeployedHere`: a unit of this cluster
+ * applies the set, so it is not meant for another cluster.
+ */
 export async function findNoLongerGeneratedApps(
   applicationSet: Value,
   ownedApplications: readonly Value[],

@@ -1,13 +1,13 @@
 /**
- * Tells from a text alone, which may be a template, whether Argo CD could come across a file without being given its name: by a pattern or
- * a template of values files, or by a pattern of a Git generator. It errs towards yes.
+ * Tells from a file's text alone, which may be a template, whether Argo CD could read another file that the text does
+ * not name: through a glob or template in `valueFiles`, or a Git generator's pattern. In doubt, the answer is yes.
  */
 
 const listKeyPattern = /^([ \t-]{0,99})["']?(?:directories|files)["']?:(.*)/;
 const helmListKeyPattern = /^([^#]{0,999}?)["']?\b(?:valueFiles|fileParameters)["']?:(.*)/;
 const parameterListKeyPattern = /^([^#]{0,999}?)["']?\bfileParameters["']?:(.*)/;
 const controlActionPattern = /^\{\{-? ?(?:if|else|end|range|with)\b[^{}]*\}\}$/;
-/** Such a key in the middle of a line belongs to a flow mapping, whose end is not looked for. */
+/** A `directories` or `files` key inside a flow mapping. Its list is not parsed, and is assumed to match any file. */
 const flowListKeyPattern = /[{,] ?["']?(?:directories|files)["']?:/;
 const pathValuePattern = /\bpath["']?: {0,9}["']?([^\s"',}]*)/g;
 /** A wildcard in the name of a YAML file, or at the end of a path. */
@@ -28,7 +28,10 @@ function hasValuesGlob(line: string): boolean {
   return /^[ \t]*-|valueFiles/.test(line) && valuesGlobPattern.test(line.replace(pathValuePattern, ""));
 }
 
-/** Whether an entry with a template or a variable may give the file's name, judged by how the entry's own name begins and ends. */
+/**
+ * Whether an entry with a template or variable, such as `values-{{env}}.yaml`, may expand to the file's name. Only the
+ * fixed text before and after the template is compared.
+ */
 function mayAssembleName(line: string, name: string): boolean {
   if (controlActionPattern.test(line.trimEnd())) return false;
   const fileName = name.slice(name.lastIndexOf("/") + 1);
@@ -54,7 +57,7 @@ function mayAssembleName(line: string, name: string): boolean {
   });
 }
 
-/** Returns the lines of each list that has such a key, without comments. */
+/** Returns the lines of each list whose key matches `keyPattern`, without comments. */
 function listLists(text: string, keyPattern: RegExp): readonly (readonly string[])[] {
   const lists: string[][] = [];
   let keyIndent: number | undefined;
@@ -62,7 +65,7 @@ function listLists(text: string, keyPattern: RegExp): readonly (readonly string[
     const content = line.trimStart();
     const indent = line.length - content.length;
     if (content === "" || content.startsWith("#")) continue;
-    // A template's actions may stand at any depth.
+    // A `{{ }}` action continues the list, whatever its indentation.
     if (keyIndent !== undefined && (indent > keyIndent || content.startsWith("{{") || (indent === keyIndent && content.startsWith("-")))) {
       lists.at(-1)?.push(content);
       continue;
@@ -74,7 +77,10 @@ function listLists(text: string, keyPattern: RegExp): readonly (readonly string[
   return lists;
 }
 
-/** A pattern counts by its fixed beginning. An action or an alias may add any other. */
+/**
+ * Whether a Git generator's list may match the file. Each pattern is compared up to its first wildcard. A template
+ * action or YAML alias in the list could add any pattern, and so matches.
+ */
 function mayListMatch(lines: readonly string[], name: string): boolean {
   if (lines.some((line) => /\{\{|\*\w/.test(line.replace(pathValuePattern, "")))) return true;
   const patterns = [...lines.join("\n").matchAll(pathValuePattern)].map(([, pattern = ""]) => pattern.replace(/^\.?\/|^\.$/, ""));

@@ -77,7 +77,10 @@ export function allowsLinksOutOfRepository({ findSetting }: Repository): boolean
   return findSetting(linksOutKey).includes("true");
 }
 
-/** Each kustomize version has its own key, which starts like the general one. */
+/**
+ * Whether argocd-cm has `--enable-helm` in `kustomize.buildOptions`, or in a per-version key such as
+ * `kustomize.buildOptions.v5`.
+ */
 export function enablesHelmInCluster(argoConfigMap: Value): boolean {
   const data = valueAt(argoConfigMap, "data");
   return isMap(data) && [...data].some(([key, options]) => key.startsWith(buildOptionsKey) && String(options).includes("--enable-helm"));

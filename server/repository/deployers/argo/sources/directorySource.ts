@@ -39,7 +39,7 @@ export async function renderDirectorySource({ source, workspace }: SourceRenderR
     if (text === undefined || text.includes("+argocd:skip-file-rendering")) return false;
     if (name.endsWith(".jsonnet")) return leaveOut(`${name} is Jsonnet, which is never run`, "Check its output with -f -", "plugin");
     if (isLockedByGitCrypt(text)) return leaveOut(`${name} is encrypted with git-crypt`, "Unlock it", "encrypted");
-    // Argo CD gets the content if LFS is enabled for the repository, which only a Secret tells.
+    // Argo CD gets the real content only if LFS is enabled in the repository's Secret, which is not read.
     if (isLfsPointer(text)) return leaveOut(`${name} is a Git LFS pointer`, fetchLfsAdvice);
     textsByFile.set(file, text);
     for (const manifest of readManifests(file, text)) {

@@ -78,8 +78,8 @@ async function resolveValueFileEntry(
 }
 
 /**
- * Whether a path has a variable that something else replaces before Argo CD, which would expand it to nothing, sees the Application. That
- * is ruled out only if a parent applies the Application as it is.
+ * Whether a path has a `${NAME}` that another tool, such as envsubst or Flux, may replace before Argo CD sees it. Argo
+ * CD itself would expand it to nothing. False if a parent unit is known to apply the Application without substitution.
  */
 function isFilledInBeforeApply(name: string, { parentObject, hasUnknownVariables }: UnitWorkspace): boolean {
   return foreignVariablePattern.test(name) && (parentObject === undefined || hasUnknownVariables);

@@ -34,7 +34,10 @@ export function runsInSync(annotations: Value | undefined): boolean {
   return ![undefined, "SyncFail"].includes(findHookPhase(annotations));
 }
 
-/** Whether the manifest is a hook that such a sync does not run. Unlike `Skip`, that leaves a live object of its name to be pruned. */
+/**
+ * Whether the manifest is a hook that a successful sync does not run, such as a Helm test or a `SyncFail` hook. A live
+ * object of the same name is then pruned, which does not happen with `Skip`.
+ */
 export function isIdleHook(manifest: Value): boolean {
   const annotations = valueAt(manifest, "metadata", "annotations");
   const isHook = describeHelmOrArgoHook(manifest) !== undefined && stringAt(annotations, helmHookAnnotation) !== "crd-install";

@@ -1,4 +1,7 @@
-/** Where a live Application does not follow the commit: its ApplicationSet leaves it alone, or it does not watch the changed files. */
+/**
+ * Finds the ways in which a live Application will not follow the commit: its ApplicationSet does not update its spec,
+ * or `manifest-generate-paths` does not cover the changed files.
+ */
 
 import path from "node:path";
 import { equalValues } from "../../../../../shared/fieldpath/compare.ts";
@@ -67,7 +70,11 @@ function copyField(target: Value, source: Value | undefined, [key, ...remainingK
   return withEntry(target, key, remainingKeys.length === 0 ? sourceChild : copyField(child ?? new Map(), sourceChild, remainingKeys));
 }
 
-/** Counterparts in Go: `GetSourceRefreshPaths` and `AppFilesHaveChanged`. Several sources share a cache in ways that are not modelled. */
+/**
+ * Lists the Application's changed input files if `manifest-generate-paths` covers no changed file. Undefined for an
+ * Application with several sources, whose shared cache is not modelled.
+ * Counterparts in Go: `GetSourceRefreshPaths` and `AppFilesHaveChanged`.
+ */
 async function listUnwatchedEdits(application: Value, history: UnitHistory): Promise<readonly string[] | undefined> {
   const source = valueAt(application, "spec", "source");
   const patterns = (stringAt(application, "metadata", "annotations", generatePathsKey) ?? "").split(";", maxFieldSelectors).filter(Boolean);
@@ -88,7 +95,10 @@ async function listUnwatchedEdits(application: Value, history: UnitHistory): Pro
   return changedFiles.filter((file) => inputFiles.has(file));
 }
 
-/** A branch is taken for the working tree. That is doubtful only if the commit switches to one that the clone does not have. */
+/**
+ * The working tree is normally assumed to be the branch in `targetRevision`. Returns a gap if the commit switches to a
+ * branch that this clone does not have.
+ */
 async function findUnknownBranch(application: Value, history: UnitHistory): Promise<LastSyncFacts["gap"]> {
   const listRevisions = (value: Value): readonly string[] =>
     listSources(value).flatMap((source) => (isRegistrySource(source) ? [] : (stringAt(source, "targetRevision") ?? [])));

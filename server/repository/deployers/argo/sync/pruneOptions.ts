@@ -16,7 +16,10 @@ export function hasAutomatedOption(config: DeployerConfig, option: "prune" | "se
   return hasAutomatedSync(config) && valueAt(config.controller?.value, "spec", "syncPolicy", "automated", option) === true;
 }
 
-/** The `Prune=…` option that certainly holds for a live object. The Application's counts only since Argo CD 3.4. */
+/**
+ * The `Prune=…` option that certainly applies to a live object. An option in the Application counts only if Argo CD is
+ * known to be 3.4 or later.
+ */
 export function findPruneOption(config: DeployerConfig, live: Value | undefined): string | undefined {
   const options = [...readObjectSyncOptions(live), ...(isVersionAtLeast(config, 3, 4) ? readAppSyncOptions(config) : [])];
   return options.find((option) => option.startsWith("Prune="));

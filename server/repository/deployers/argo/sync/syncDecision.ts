@@ -35,7 +35,8 @@ export function runSync(config: DeployerConfig, unit: UnitSteps): UnitRun {
   // A self-heal syncs only the objects that differ, and runs no hook.
   const isSelfHeal = hasAutomatedOption(config, "selfHeal") && findPhaseOfSameSync(config) === "Succeeded";
   const isSent = ({ role, facts }: ApplyStep): boolean => role !== "hook" || (!isSelfHeal && runsInSync(facts?.annotations));
-  // Argo CD does not see a live object that its project refuses. One that moves away starts a sync only if that may prune.
+  // Two kinds of removal start no sync. Argo CD does not see a live object that its project refuses. An object that
+  // moves to another Application counts only with automated pruning.
   const isUnseen = (step: ApplyStep): boolean =>
     step.role === "removal" &&
     ((isAdopted(config, step) && !hasAutomatedOption(config, "prune")) || findObjectRefusal(config, step)?.blocksSync === true);
@@ -69,7 +70,10 @@ export function runSync(config: DeployerConfig, unit: UnitSteps): UnitRun {
   };
 }
 
-/** Says why changes wait. It is a warning if no error says so, and somebody must act. */
+/**
+ * Says why the changes are not applied yet. It is a warning if the user must act, which the decision's `nextStep`
+ * shows.
+ */
 function explainWaiting(name: string, { action, reason, nextStep: advice }: UnitDecision): StepFinding {
   const subject =
     action === "sync"
@@ -112,7 +116,10 @@ function predictOutcome(config: DeployerConfig, unit: UnitSteps): SyncOutcome {
 
 const maxRefusals = 20;
 
-/** Undefined if a sync starts. Where that is not known, the plan is that of a sync, without a decision. */
+/**
+ * Returns the outcome if no sync starts. Undefined if one starts, and also if that is unknown, in which case a sync is
+ * predicted.
+ */
 function findReasonNotToSync(config: DeployerConfig, unit: UnitSteps): SyncOutcome | undefined {
   const { steps, hasAllObjects, hasGaps } = unit;
   const members = steps.filter(({ role }) => role === "member");
@@ -139,7 +146,10 @@ function findReasonNotToSync(config: DeployerConfig, unit: UnitSteps): SyncOutco
   return block("would-empty", "automated sync refuses to delete all of its objects", nextStep);
 }
 
-/** Without automated sync every edit waits for a sync by hand, and that runs the hooks. */
+/**
+ * Warns of edited hooks, which start no automated sync because Argo CD does not compare them. Without automated sync
+ * there is no warning, since every edit waits for a manual sync, which runs the hooks.
+ */
 function reportEditedHooks(config: DeployerConfig, { steps, editedHooks = [] }: UnitSteps): readonly StepFinding[] {
   if (!hasAutomatedSync(config)) return [];
   return steps
@@ -154,7 +164,10 @@ function reportEditedHooks(config: DeployerConfig, { steps, editedHooks = [] }: 
     }));
 }
 
-/** The dry run is client-side, so it finds only what keeps a request from being built. */
+/**
+ * Finds the errors that stop a sync before its first wave. Argo CD's dry run is client-side, so it fails only if a
+ * request cannot be built, as for an unknown kind.
+ */
 function findDryRunError(config: DeployerConfig, steps: readonly ApplyStep[]): SyncOutcome | undefined {
   if (!isSyncCertain(config, steps)) return undefined;
   const appOptions = readAppSyncOptions(config);

@@ -15,7 +15,7 @@ export function findSkippedReconciliation(config: DeployerConfig): SyncOutcome |
   const { liveController } = config;
   const isNew = liveController !== undefined && !skipsReconciliation({ controller: toControllerObject(liveController) });
   return {
-    // Its status stays as it is.
+    // Argo CD does not update the sync status of a skipped Application, so the verdict follows its current status.
     ...startNothing(
       "suspended",
       stringAt(liveController, "status", "sync", "status") === "OutOfSync" ? "stays-out-of-sync" : "no-sync",
@@ -25,7 +25,10 @@ export function findSkippedReconciliation(config: DeployerConfig): SyncOutcome |
   };
 }
 
-/** Argo CD carries its cached manifests over to the new revision, so it compares and syncs what it had before. */
+/**
+ * Holds the sync if `manifest-generate-paths` covers none of the edits. Argo CD then reuses its cached manifests for
+ * the new revision, and sees no change.
+ */
 export function findUnwatchedEdits(config: DeployerConfig, steps: readonly ApplyStep[]): SyncOutcome | undefined {
   const files = config.commit?.unwatchedEdits ?? [];
   if (files.length === 0 || !isSyncCertain(config, steps)) return undefined;
@@ -39,7 +42,10 @@ export function findUnwatchedEdits(config: DeployerConfig, steps: readonly Apply
   };
 }
 
-/** The sync follows by itself, so its failures stay errors and its deletions stay announced. */
+/**
+ * Holds the sync while a sync window forbids it or cannot be parsed. The sync is only postponed, so its failures are
+ * still errors and its deletions are still reported.
+ */
 export function findClosedWindow(config: DeployerConfig, { steps, now }: UnitSteps): SyncOutcome | undefined {
   if (!isSyncCertain(config, steps)) return undefined;
   const refusal = findWindowRefusal(config);
@@ -55,10 +61,16 @@ export function findClosedWindow(config: DeployerConfig, { steps, now }: UnitSte
   return { decision, runs: isRefused, race: "That happens once a sync window allows it" };
 }
 
-/** A sync that has run for this long usually waits for a health that only the next commit would bring. */
+/**
+ * A sync that runs longer than this is taken to be stuck, usually on an object that will not become healthy without
+ * another commit.
+ */
 const maxUsualSyncMs = 30 * 60_000;
 
-/** Argo CD starts no sync while one runs, and that one keeps its revision unless its retries refresh it. */
+/**
+ * Blocks the sync if an earlier one is stuck. Argo CD starts no sync while one is running, and the running one keeps
+ * its old revision unless it has `retry.refresh`.
+ */
 export function findStuckSync(config: DeployerConfig, { steps, now }: UnitSteps): SyncOutcome | undefined {
   const state = valueAt(config.liveController, "status", "operationState");
   if (stringAt(state, "phase") !== "Running" || valueAt(state, "operation", "retry", "refresh") === true) return undefined;

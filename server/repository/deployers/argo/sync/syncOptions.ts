@@ -23,7 +23,7 @@ export function hasSyncOption(request: ApplyRequest, option: string): boolean {
   return readObjectSyncOptions(request.manifest).includes(option) || readAppSyncOptions(request).includes(option);
 }
 
-/** An option that still holds a variable may turn out to be any other. */
+/** Lists the sync options that still contain a variable or template, and so could become any option. */
 export function findUnresolvedSyncOptions(request: ApplyRequest): readonly string[] {
   return [...readAppSyncOptions(request), ...readObjectSyncOptions(request.manifest)]
     .filter(hasVariable)
@@ -31,7 +31,10 @@ export function findUnresolvedSyncOptions(request: ApplyRequest): readonly strin
     .map((option) => `the sync option ${option.slice(0, 60)} is known only at apply time`);
 }
 
-/** Argo CD looks an option up by its exact text, so any other has no effect. Returns one note for all of those, or none. */
+/**
+ * Returns one note that lists the unknown sync options, or none. Argo CD matches options by their exact text, and
+ * silently ignores all others.
+ */
 export function describeIgnoredSyncOptions(
   options: readonly string[],
 ): readonly (FindingStatement & { readonly severity: "information" })[] {

@@ -1,4 +1,4 @@
-/** How far a sync gets, as the checks of an Application answer it. */
+/** The result of the checks that decide whether an Application's sync starts, and which of its steps run. */
 
 import type { UnitDecision } from "../../deployer.ts";
 import type { ApplyStep, StepFinding } from "../../unitRun.ts";
@@ -13,7 +13,10 @@ export interface SyncOutcome {
   readonly race?: string | undefined;
 }
 
-/** In a blocked sync, a changed object that fails counts as run, so that one error does not hide the next. */
+/**
+ * Whether the step is a changed object that fails. Such a step counts as run even in a blocked sync, so that the first
+ * error does not hide the others.
+ */
 export function isRefused(step: ApplyStep): boolean {
   return step.action === "fail" && !isSynced(step);
 }

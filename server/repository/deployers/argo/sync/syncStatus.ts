@@ -24,7 +24,10 @@ export function isOutOfSync(step: ApplyStep): boolean {
   return step.role === "member" && (step.facts?.state === "differs" || isTrackedByOther(step));
 }
 
-/** Such an object differs at least in its tracking annotation or label. */
+/**
+ * Whether another Application tracks the live object. It is then OutOfSync at least in its tracking annotation or
+ * label.
+ */
 export function isTrackedByOther({ sharedWith }: ApplyStep): boolean {
   return sharedWith?.startsWith("Application ") === true;
 }
@@ -80,7 +83,10 @@ export function describeFinishedSync(
   return { decision, findings };
 }
 
-/** How a sync ends after which each applied object equals its manifest. It has `advice` if no finding of an object gives the reason. */
+/**
+ * Predicts the status after a sync in which every applied object ends up equal to its manifest. The result has `advice`
+ * if no object's own finding explains why the Application stays OutOfSync.
+ */
 function describeSettledSync(
   config: DeployerConfig,
   steps: readonly ApplyStep[],
@@ -115,7 +121,10 @@ function describeSettledSync(
   return { verdict: "syncs", reason: `${listNames(outOfSyncSteps) || "its namespace"} will be OutOfSync` };
 }
 
-/** Whether the object is the Namespace or the CRD of a member. */
+/**
+ * Whether the object is the Namespace or the CRD of an object that the Application still has, so that pruning it
+ * deletes that object too.
+ */
 function takesMembersAlong({ object: { kind, name }, getLiveObject }: ApplyStep, steps: readonly ApplyStep[]): boolean {
   if (kind !== "Namespace" && kind !== "CustomResourceDefinition") return false;
   const spec = valueAt(getLiveObject(), "spec");

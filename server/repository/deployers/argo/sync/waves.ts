@@ -40,7 +40,11 @@ export function assignWaves<Step extends WaveStep>(steps: readonly Step[], prune
   return waves;
 }
 
-/** Each retry reverses the waves of the objects that are left to prune, so it reaches some that the last attempt did not. */
+/**
+ * Lists the objects that are pruned before the sync finally fails in `lastWave`. Argo CD prunes in reverse wave order,
+ * and each retry reverses the waves of the remaining objects again, so it reaches some that the previous attempt did
+ * not.
+ */
 export function listPrunedUpTo(lastWave: Wave, steps: readonly ApplyStep[], prunesLast: boolean, attempts: number): ReadonlySet<ApplyStep> {
   const pruned = new Set<ApplyStep>();
   for (let attempt = 0; attempt < attempts; attempt++) {
