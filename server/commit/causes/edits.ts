@@ -30,7 +30,7 @@ export interface Edit {
 
 type Scope = Pick<Edit, "file" | "keys" | "formerPath" | "path" | "document" | "documentRange"> & { readonly text: string };
 
-/** A whole file may be one line. */
+/** Limits the length of a located range, because a whole file may be on one line, as minified JSON is. */
 const maxRangeLength = 200;
 
 /** A text is undefined where the file does not exist. */
@@ -110,7 +110,7 @@ function compareItems(
     const unpaired = [...before.keys()].filter((index) => !partners.has(index));
     for (const [key, indexes] of groupBy(unpaired, (index) => getKey(before[index] ?? null))) {
       const items = itemsByKey.get(key) ?? [];
-      // Among unequal numbers of items it is not known which became which.
+      // If the two versions have different numbers of items with this key, it is not known which became which.
       if (getKey !== getText && items.length !== indexes.length) continue;
       for (const [position, index] of indexes.entries()) {
         const item = items[position];
@@ -157,7 +157,7 @@ function locateChange(text: string, before: Value | undefined, after: LocatedVal
   return { start, end: start + endOfLine(text.slice(start, Math.min(Math.max(value.end, key?.end ?? 0), start + maxRangeLength)), 0) };
 }
 
-/** Many removed entries may share a place, which is searched once. */
+/** Caches `locateGap`, since many removed entries may follow the same remaining entry. */
 function createGapLocator(text: string, parent: LocatedValue | undefined): (previous: LocatedValue | undefined) => Range {
   const ranges = new Map<LocatedValue | undefined, Range>();
   return (previous) => getOrCompute(ranges, previous, () => locateGap(text, previous, parent));
@@ -174,7 +174,7 @@ function locateGap(text: string, previous: LocatedValue | undefined, parent: Loc
   return locateLine(text, isAtEnd ? Math.max(0, last ?? 0) : from + next);
 }
 
-/** Locates the change in a text, unless it may consist of several. */
+/** Locates the changed line of a text. Undefined if the change spans several lines, and so may be several edits. */
 function locateChangedText(text: string, formerText: string): Range | undefined {
   const { range, newText } = computeSpanningEdit(formerText, text);
   return newText.includes("\n") && formerText.slice(range.start, range.end).includes("\n") ? undefined : locateLine(text, range.start);

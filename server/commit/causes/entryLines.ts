@@ -88,7 +88,7 @@ function skipFillerBefore(text: string, lineStart: number): number {
   return offset;
 }
 
-/** What a line says, whether it is commented out or not. */
+/** Returns a line's text without its indentation and comment markers. */
 function readContent(line: string): string {
   return line.replace(/^[\s#]+/, "").trimEnd();
 }

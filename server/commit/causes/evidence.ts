@@ -1,4 +1,6 @@
-/** Weighs how closely an edit is tied to a deletion or a failure. 0 means not at all, and the more specific tie weighs more. */
+/**
+ * Scores how likely an edit is to cause a deletion or a failure. 0 means unrelated, and closer evidence scores higher.
+ */
 import path from "node:path";
 import { listScalarTexts, stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";
@@ -16,7 +18,7 @@ export interface Deletion {
   readonly repositoryRoot: string | undefined;
 }
 
-/** Returns the edit that outweighs all others. A tie has none: no location is better than a wrong one. */
+/** Returns the edit with the highest weight. Undefined for a tie, since no location is better than a wrong one. */
 export function findHeaviest(edits: readonly Edit[], weigh: (edit: Edit) => number): Edit | undefined {
   const [first, second] = edits.map((edit) => ({ edit, weight: weigh(edit) })).sort((a, b) => b.weight - a.weight);
   return first !== undefined && first.weight > (second?.weight ?? 0) ? first.edit : undefined;
@@ -27,7 +29,7 @@ export function weighForDeletion(edit: Edit, deletion: Deletion): number {
   const { keys, before, after } = edit;
   const isOwnDocument = isDocumentOf(edit, object) && (origins[0] ?? edit.file) === edit.file;
   const movedObject = newObjects.find(({ name }) => name === object.name);
-  // Any edit of the unit may be the cause if the base had the object.
+  // If the base had the object, some edit of the unit removed it, so each one is a weak candidate.
   const fallback = origins.length > 0 ? 1 : 0;
   if (movedObject !== undefined) {
     const isMove = (before ?? object.namespace) === object.namespace && (after ?? movedObject.namespace) === movedObject.namespace;
@@ -49,7 +51,7 @@ export function weighForDeletion(edit: Edit, deletion: Deletion): number {
   return isNewPatch || (origins.length === 0 && isSourcePath(keys) && after !== undefined) ? 2 : fallback;
 }
 
-/** A failure is tied to an edit below its field, or by the names and values that it quotes. */
+/** Weighs an edit by whether it is below the failing field, or has names and values that the failure quotes. */
 export function createFailureWeigher(
   { object, path: field, detail, advice = "" }: PlanFinding,
   canReach: (edit: Edit) => boolean,
@@ -61,9 +63,9 @@ export function createFailureWeigher(
   const fieldKeys = field.flatMap((element) => (element.kind === "field" ? element.name : []));
   return (edit) => {
     const isOwnDocument = object !== undefined && isDocumentOf(edit, object);
-    // What the unit needs, such as a Namespace, may come from any other.
+    // A removed object that the failure names, such as a Namespace, counts even if it belonged to another unit.
     if (!isOwnDocument && dropsDocument(edit) && isQuoted(stringAt(edit.document, "kind")) && isQuoted(getDocumentName(edit))) return 2;
-    // The advice on a project's refusal names the list that decides.
+    // If an AppProject refuses the sync, the finding's advice names the field that decides, such as `destinations`.
     if (isProjectEdit(edit) && `${detail} `.includes(`AppProject ${getDocumentName(edit)} `)) {
       const namespace = edit.keys.at(-1) === "namespace" ? edit.before : valueAt(edit.before, "namespace");
       const wasForOtherNamespace = typeof namespace === "string" && /^[a-z0-9-]+$/.test(namespace) && !isQuoted(namespace);
@@ -73,7 +75,7 @@ export function createFailureWeigher(
     if (!canReach(edit)) return 0;
     if (isOwnDocument && fieldKeys.length > 1 && fieldKeys.every((key, index) => key === edit.keys[index])) return 4;
     if (isQuoted(edit.before) && isQuoted(edit.after)) return 3;
-    // A finding about one field has been traced to that field's source.
+    // A finding about a field outside `metadata` is already at that field's source, so a quoted value must not move it.
     return typeof edit.after === "string" && isQuoted(edit.after) && (fieldKeys[0] ?? "metadata") === "metadata" ? 1 : 0;
   };
 }
@@ -87,7 +89,10 @@ export function getDocumentName({ document }: Edit): string | undefined {
   return stringAt(document, "metadata", "name");
 }
 
-/** Whether the edit removes a reference to a file or folder. A deployer's path starts at the repository, and any other at its own file. */
+/**
+ * Whether the edit removes a reference to a file or folder. A deployer's source path is relative to the repository
+ * root, and any other path to the edited file's folder.
+ */
 export function dropsPath({ file, keys, before }: Edit, target: string, repositoryRoot: string | undefined): boolean {
   const folder = isSourcePath(keys) ? repositoryRoot : path.dirname(file);
   return (
@@ -99,7 +104,7 @@ function isSourcePath(keys: readonly string[]): boolean {
   return /^spec\.(?:.*\.)?(?:path|sources)$/.test(keys.join("."));
 }
 
-/** A project decides what its Applications may sync, although it is none of their inputs. */
+/** Whether the edit is in an AppProject, which restricts its Applications although it is not among their inputs. */
 export function isProjectEdit({ document }: Edit): boolean {
   return isProjectKind(stringAt(document, "kind"));
 }
@@ -115,7 +120,7 @@ function renames({ keys, before, after }: Edit, oldName: string, newName: string
   return /name(?!space)/i.test(keys.at(-1) ?? "") && isOnlyIn(before, oldName, newName) && isOnlyIn(after, newName, oldName);
 }
 
-/** How much of a name a part of it makes up; 0 if it is no part. */
+/** Returns the fraction of `name` that the substring `part` covers, or 0 if `name` does not contain it. */
 function getShare(part: string | undefined, name: string): number {
   return part !== undefined && name.includes(part) ? part.length / name.length : 0;
 }

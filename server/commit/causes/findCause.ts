@@ -31,11 +31,11 @@ export interface ChangeSinceBase extends Sides {
 }
 
 export interface Cause extends SourceLocation {
-  /** Says what the line no longer shows. */
+  /** Describes a removal that the line itself cannot show, such as "an entry was removed next to this line". */
   readonly note?: string | undefined;
   /** Names what was removed next to the line. */
   readonly removed?: string | undefined;
-  /** Set if the cause is a deleted file, for which the line only stands in. */
+  /** Set if the cause is the deletion of this file. The location is then a substitute, such as the deployer's path. */
   readonly deletedFile?: string;
   readonly mayBeSecret?: boolean;
   readonly edit?: Edit;
@@ -48,7 +48,10 @@ interface CauseContext {
   readonly edits: readonly Edit[];
   /** The present texts of the edited files, and of the file that declares the unit. */
   readonly texts: ReadonlyMap<string, string>;
-  /** Shared by the units of a commit, since what a deleted generator takes along is in a later plan. */
+  /**
+   * Shared by all units of a commit, because the objects that are deleted with a generator, such as an ApplicationSet,
+   * are in a later plan than the generator itself.
+   */
   readonly causesByDeletedObject: Map<ObjectId, Cause | undefined>;
 }
 
@@ -102,12 +105,12 @@ export async function createCauseFinder(
       origins: change && origin ? listOrigins(change, origin) : [],
       repositoryRoot,
     };
-    // No edit since the base deletes what the base did not have either.
+    // If the base did not render the object either, no edit since the base can have caused its deletion.
     const candidates = former && origin === undefined ? [] : edits.filter((edit) => canReach(edit, object));
     const edit = findHeaviest(candidates, (candidate) => weighForDeletion(candidate, deletion));
     const cause = toCause(edit);
     if (cause !== undefined) return cause;
-    // Of a template with several edits, only the file is known.
+    // The edit has no range if a template changed in several places, so blame the start of the file.
     if (edit !== undefined && edit.file === origin && !isDeleted(origin))
       return { file: origin, range: { start: 0, end: 0 }, mayBeSecret: true };
     if (edit !== undefined && isDeleted(edit.file) && run.unit.declaration !== undefined) {
@@ -115,10 +118,10 @@ export async function createCauseFinder(
       const note = `${toSlashes(path.relative(repositoryRoot ?? "", edit.file))} was deleted`;
       return { file, range: locateSourcePath(file, texts.get(file) ?? "", range.start) ?? range, note, edit, deletedFile: edit.file };
     }
-    // What a renamed object takes along belongs with the finding at its new name.
+    // If the object was renamed, use the location of the removal finding on the object with the new name.
     const removed = objectsById.get(getObjectId(object));
     const successor = removed?.removal?.successor;
-    // Nothing lists a deleted template of a release without a deployer object, so the finding stays where it is.
+    // A plain Helm release has no deployer object to blame for a deleted template, so keep the finding's location.
     if (edit !== undefined && isDeleted(edit.file) && removed !== undefined && successor === undefined)
       return { file: removed.file, range: removed.range, edit, deletedFile: edit.file };
     const renamed =
@@ -155,7 +158,7 @@ export async function createCauseFinder(
   };
 }
 
-/** Only a path that a kustomization lists is named. Any other value, and a URL, may hold a secret. */
+/** Names a removed entry. Only a path in a kustomization is quoted, since a URL or other value may hold a secret. */
 function nameRemovedEntry({ keys, before }: Edit): string {
   if (keys.length === 0) return "a document";
   const isListed = keys.length === 1 && ["resources", "components", "bases"].includes(keys[0] ?? "");
@@ -166,7 +169,10 @@ export function isAt(location: SourceLocation, file: string, range: Range | unde
   return range !== undefined && location.file === file && location.range.start <= range.end && range.start <= location.range.end;
 }
 
-/** Returns the object whose removal from the files a finding reports: the one that this object replaces, goes with, or is. */
+/**
+ * Returns the object whose removal from the files causes a finding on `planned`: the object that `planned` replaces,
+ * the topmost owner with which it is deleted, or `planned` itself.
+ */
 function findDeletedObject(
   { objects }: PredictedUnit,
   objectsById: ReadonlyMap<ObjectId, PlannedObject>,

@@ -33,7 +33,10 @@ export function createRemedyFinder(
     ({ objects }: PredictedUnit) => new Map(objects.flatMap((one) => (one.removal ? [[formatObjectKey(one.object), one] as const] : []))),
   );
 
-  /** The place of a removed entry or object is only a stand-in, so it proves nothing about an edit there. */
+  /**
+   * Finds the only edit at the finding's line. A removed entry or object has no line of its own and is shown at a
+   * nearby one, so an edit on that line is not its cause.
+   */
   function findEditAt(finding: PlanFinding, planned: PlannedObject | undefined, cause: Cause | undefined): Edit | undefined {
     if (cause === undefined && planned?.removal !== undefined && finding.causeValue === undefined) return undefined;
     const edits = changed.edits.filter(({ file, range, keys, before, after }) => {

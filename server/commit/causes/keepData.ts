@@ -29,7 +29,10 @@ export function createProtectionStep({ fields }: Protection, object: ObjectName,
   };
 }
 
-/** An overlay may put a prefix or suffix around the name, and replace the namespace. An edit would break the checksum of SOPS. */
+/**
+ * Finds an object's document, although an overlay may have changed its namespace or added a prefix or suffix to its
+ * name. Undefined for a document that SOPS has encrypted, since an edit would break its checksum.
+ */
 function findManifest(file: string, text: string, { kind, namespace, name }: ObjectName): LocatedValue | undefined {
   const readMetadata = ({ value }: LocatedValue, key: string): string | undefined => stringAt(value, "metadata", key);
   const documents = parseDocuments(file, text)?.filter(({ value }) => stringAt(value, "kind") === kind) ?? [];
@@ -43,14 +46,17 @@ function findManifest(file: string, text: string, { kind, namespace, name }: Obj
   return matches?.length === 1 && valueAt(matches[0]?.value, "sops") === undefined ? matches[0] : undefined;
 }
 
-/** An option replaces another value of itself, such as Prune=true. */
+/** Adds options to a comma-separated list. Each replaces one with the same name: Prune=false replaces Prune=true. */
 function addOptions(present: string | undefined, options: readonly string[]): Value {
   const getName = (option: string): string | undefined => option.split("=")[0];
   const presentOptions = (present ?? "").split(",").flatMap((option) => option.trim() || []);
   return [...presentOptions.filter((option) => !options.map(getName).includes(getName(option))), ...options].join(",");
 }
 
-/** The StatefulSet's controller reads the policy and the new count together, so this needs no apply of its own. */
+/**
+ * Sets `whenScaled` to Retain. The StatefulSet controller sees the policy and the lower replica count at the same time,
+ * so both can be in one apply.
+ */
 export function retainScaledClaims({ file, range }: SourceLocation, text: string): KeepRemedy | undefined {
   const line = { start: startOfLine(text, range.start), end: endOfLine(text, range.start) };
   const written = text.slice(line.start, line.end);

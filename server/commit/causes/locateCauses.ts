@@ -43,7 +43,7 @@ export function createCauseLocator(
   async function listEditsSinceSync({ unit: { declaredAt, deployer }, deployment }: PredictedUnit): Promise<readonly Edit[]> {
     if (deployer === undefined || deployment?.liveSpec === undefined) return [];
     const edits = listSpecEdits(declaredAt.file, (await readText(declaredAt.file)) ?? "", declaredAt.range.start, deployment.liveSpec);
-    // The file may hold a generator, and a parent may patch what it says.
+    // Skip edits that the built deployer object lacks: the file may hold its generator, or a parent may patch it.
     const isAsBuilt = ({ keys, after }: Edit): boolean =>
       keys.includes("sources") || equalValues(valueAt(deployer.value, ...keys) ?? null, after ?? null);
     return edits.filter((edit) => stringAt(edit.document, "kind") === stringAt(deployer.value, "kind") && isAsBuilt(edit));
@@ -83,7 +83,7 @@ export function createCauseLocator(
       if (cause === undefined || (cause.file === finding.file && cause.range.start === finding.range.start && !cause.note)) return finding;
       const { file, range, note, mayBeSecret } = cause;
       causeFiles.add(file);
-      // The loss of a renamed object is found at its successor, which loses nothing.
+      // A renamed object's data loss is reported on the new object, which loses nothing and so is not "affected".
       const isAtSuccessor = finding.code === removesObject.code && losesData(finding);
       const related = [
         ...(note === undefined ? [] : [{ message: note, file, range }]),
@@ -98,7 +98,7 @@ export function createCauseLocator(
     const gaps = [...run.gaps];
     const findings = run.findings.flatMap((finding) => {
       const [located, { detail, file, range }] = [locate(finding), finding];
-      // A unit whose failure is ignored must not pass for checked.
+      // If a comment ignores the failure of the whole unit, add a gap, so that the unit does not count as checked.
       if (located === undefined && isUnitFailure(finding) && !run.isSetAside)
         gaps.push({ cause: "invalid-input", reason: detail, file, range });
       return located ?? [];
@@ -112,13 +112,13 @@ export function createCauseLocator(
     if (causeFiles.size === 0) return remediesByFinding.size === 0 ? run : { ...run, findings, objects };
     const newTexts = new Map<string, string>();
     for (const file of causeFiles) newTexts.set(file, (await readText(file)) ?? "");
-    // A file that was saved meanwhile has other offsets than the plan.
+    // If a file was saved after planning, the plan's offsets no longer fit its text, so no finding is moved.
     if ([...newTexts].some(([file, text]) => run.texts.files.includes(file) && !run.texts.isCurrent(file, text))) return run;
     return { ...run, findings, objects, gaps, texts: addSourceTexts(run.texts, newTexts, objects) };
   };
 }
 
-/** A conflict or a collision stays at the contested value. */
+/** Whether to look for the edit that causes a finding. A conflict or a collision stays at the contested value. */
 function hasCause({ code, severity, dataLoss, verdict, managers }: PlanFinding): boolean {
   const isHarm = severity === "error" || dataLoss === true || code === removesObject.code || /fail/i.test(verdict);
   return isHarm && managers.length === 0 && code !== predecessorCollision.code && (severity === "error" || severity === "warning");

@@ -45,7 +45,7 @@ export function revertEdit(edit: Edit, formerText: string, text: string): string
   return undefined;
 }
 
-/** Of a block of text, such as embedded values, it is not known which of several changed lines is the cause. */
+/** Whether a multi-line string, such as embedded Helm values, changed across lines. Any of them may be the cause. */
 function hasSeveralChanges({ before, after }: Edit): boolean {
   if (typeof before !== "string" || typeof after !== "string") return false;
   const { range, newText } = computeSpanningEdit(before, after);
@@ -60,7 +60,7 @@ function openSide(file: string, text: string, path: KeyPath, newline: string): S
 
 function planRevert({ before, after }: Edit, former: Side, current: Side): Attempt {
   if (before === undefined) return planDeletion(former, current);
-  // An item that stands elsewhere in its list was added, and did not replace the former one.
+  // If a scalar list item has another index than the former one, keep it as an addition and reinsert the former.
   const isOtherItem = typeof current.path.at(-1) === "number" && current.path.at(-1) !== former.path.at(-1) && !isCollection(before);
   if (after === undefined) return planInsertion(before, former, current);
   if (isOtherItem) return planInsertion(before, former, { ...current, path: [...current.path.slice(0, -1), former.path.at(-1) ?? 0] });

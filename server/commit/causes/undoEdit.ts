@@ -22,7 +22,7 @@ export function undoEdit(edit: Edit, changed: ChangedTexts, changes: FileChanges
   const { file, before } = edit;
   if (!changed.texts.has(file)) return restoreFiles([file], changed, changes);
   if (changed.formerTexts.get(file) === undefined) {
-    // A new file, such as a patch, has its effect through the entry that lists it.
+    // A new file, such as a patch, takes effect only through the entries that list it, so revert those.
     const entries = listNewEntries(file, changed);
     return entries.length === 0 ? undefined : revertAll(entries, changed, changes);
   }
@@ -58,7 +58,7 @@ function restoreFiles(files: readonly string[], changed: ChangedTexts, changes: 
   for (const file of pending) {
     const formerText = changed.formerTexts.get(file);
     if (formerText === undefined || result.has(file)) continue;
-    // A binary file, such as a packed chart, did not survive being read as text.
+    // A binary file, such as a packaged chart, was corrupted by being read as text, and cannot be restored.
     if (formerText.includes("\0") || formerText.includes("\uFFFD")) return undefined;
     const renamedFrom = findNewName(file, formerText, changed, result);
     const text = renamedFrom === undefined ? undefined : changed.texts.get(renamedFrom);
@@ -105,7 +105,10 @@ function listDeletedTargets(file: string, value: Value | undefined, { formerText
   });
 }
 
-/** A kustomization's paths start at its folder, and a deployer's at the repository. A generator's file may follow a key: "app.conf=prod.conf". */
+/**
+ * Resolves the strings in a value as paths: from the file's folder in a kustomization, and otherwise from the
+ * repository root. A generator's file may follow a key, as in "app.conf=prod.conf".
+ */
 function listTargets(file: string, value: Value | undefined, root: string): ReadonlySet<string> {
   const folder = kustomizationNames.includes(path.basename(file)) ? path.dirname(file) : root;
   const names = listScalarTexts(value).filter((name) => name !== "" && !name.includes("\n"));

@@ -42,7 +42,7 @@ interface FileWithText {
 
 const maxFileBytes = 8 * 1024 * 1024;
 const unread: Verdict = { status: "unread", cause: "undeployed", reason: "nothing in this repository is known to deploy it" };
-/** If several units read a file, the first of these that one of them gives counts. Each unit's own gaps are in its plan. */
+/** If several units read a file, the status that is earliest in this list wins. Each plan still has its own gaps. */
 const statusOrder: readonly ChangedFile["status"][] = ["shown", "notChecked", "outOfScope", "noEffect", "unread"];
 
 export async function accountForFiles(sides: Sides, changes: UnitChanges, request: FileAccountRequest): Promise<readonly ChangedFile[]> {
@@ -70,7 +70,7 @@ export async function accountForFiles(sides: Sides, changes: UnitChanges, reques
       : { status: "notChecked", cause: "internal-error", reason: `${unit.name} was not planned` };
   }
 
-  /** Undefined if no unit has to do with the file. */
+  /** Undefined if no unit reads the file and no plan has a gap in it. */
   async function judgeByUnits(
     file: string,
     { readers, removedUnit }: FileReaders,
@@ -79,7 +79,7 @@ export async function accountForFiles(sides: Sides, changes: UnitChanges, reques
     const verdicts = await flatMapUnits(readers, async (unit) => [await judgeByUnit(unit, file, listObjectChanges)]);
     const [verdict] = verdicts.toSorted((a, b) => statusOrder.indexOf(a.status) - statusOrder.indexOf(b.status));
     if (removedUnit?.isShown) return verdict?.status === "notChecked" ? verdict : { status: "shown" };
-    // What the other units of a declaring file show says nothing about the one that it loses.
+    // If the file declared the removed unit, the verdicts of its remaining units do not cover that removal.
     if (removedUnit !== undefined && (verdict === undefined || removedUnit.isDeclaredHere))
       return describeRemovedUnit(removedUnit.unit, getRepositoryRelativeName(file, [revision.root]));
     const [gap] = gapsByFile.get(file) ?? [];
@@ -124,7 +124,7 @@ export async function accountForFiles(sides: Sides, changes: UnitChanges, reques
   return markRenamedFiles(entries);
 }
 
-/** What a plan shows and leaves open. Thousands of changed files may ask one plan. */
+/** Summarizes a plan's changes and gaps. Memoized, since thousands of changed files may belong to one plan. */
 const outlinePlan = memoize((plan: Plan) => {
   const { objects, gaps, outOfScope, leftOut, unapplied = [] } = plan;
   const isShown = ({ action, hook }: PlannedObject): boolean =>
@@ -153,7 +153,7 @@ async function judgeByPlan(
 ): Promise<Verdict> {
   const { fails, shownKeys, unreadChange, firstReason, reasonsByFile, firstAcceptedReason, acceptedReasonsByFile } = outlinePlan(plan);
   if (fails) return { status: "shown" };
-  // Any input of a build can cause the change of an object that is out of scope.
+  // An object that nothing is known to deploy differs from the base. Any input of its build may be the cause.
   if (unreadChange !== undefined && shownKeys.length === 0 && plan.unit.source.kind !== "files")
     return { status: "notChecked", cause: unreadChange.cause, reason: unreadChange.reason };
   const undeployed = acceptedReasonsByFile.get(file)?.find(({ cause }) => cause === "undeployed");
@@ -164,7 +164,8 @@ async function judgeByPlan(
   const verdict = ownVerdict ?? judgeByGap(firstReason, firstAcceptedReason);
   if (verdict === undefined) return { status: shownKeys.length > 0 ? "shown" : "noEffect" };
 
-  // Beside a gap, the changes that the plan shows may all come from other files. A build can add to an object's name.
+  // In a plan with a gap, the shown changes may all come from other files, so look for this file's own objects. Names
+  // match by substring, because a build can add a prefix or suffix.
   const isAmongShown = ({ kind, name }: ObjectKey): boolean => shownKeys.some((key) => key.kind === kind && key.name.includes(name));
   const changedKeys = Object.values(listObjectChanges()).flat();
   if (changedKeys.length > 0 && changedKeys.every(isAmongShown)) return { status: "shown" };
@@ -174,14 +175,15 @@ async function judgeByPlan(
   const isAboutFile = ownVerdict !== undefined && !["chart", "kustomization", "rules"].includes(head.files.getRole(file).kind);
   if (isAboutFile) return verdict;
   if (inputChange?.before !== inputChange?.after) return toPartVerdict((await findParts(plan)).unrendered) ?? verdict;
-  // An accepted gap is in every plan of its unit, so it stands for another file's change only if that can lie in it.
+  // An accepted gap is in every plan of its unit. It is this file's verdict only if the file's edit may affect the part
+  // that was not checked.
   const isAccepted = verdict.status === "outOfScope";
   const hasSameObjects = changedKeys.length === 0 && hasWrittenObjects(head, file);
   if (shownKeys.length === 0) return isAccepted && hasSameObjects ? { status: "noEffect" } : verdict;
   if (changedKeys.length > 0 && !isAccepted) return verdict;
   if (hasSameObjects) return { status: "shown" };
   const { unrendered, unpredicted } = await findParts(plan);
-  // An equal outline proves that the file's edit does not reach what was not rendered.
+  // If the file has an `inputChange`, its two outlines are equal here, so the edit does not affect the unrendered part.
   const part = unpredicted ?? (inputChange === undefined ? unrendered : undefined);
   return toPartVerdict(part) ?? { status: "shown" };
 }

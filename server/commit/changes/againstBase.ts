@@ -1,4 +1,7 @@
-/** What only the base can tell about an affected unit: which of its values lost their effect, and which gaps and findings are old. */
+/**
+ * Adds what only the base can tell about an affected unit: which values lost their effect, and which gaps and findings
+ * were there before the change.
+ */
 
 import { getOrCompute, memoize } from "../../../shared/fieldpath/collections.ts";
 import { formatObjectKey } from "../../../shared/ownership/words.ts";
@@ -49,7 +52,10 @@ export interface BaseComparison extends Pick<OwnershipService, "planFormerUnit" 
   accountForFiles: OwnershipService["accountForFiles"];
 }
 
-/** `findClusterView` is set if the base stands in for the cluster. A real cluster may differ from the base, so nothing is old there. */
+/**
+ * `findClusterView` is set if the cluster is simulated from the base. A real cluster may differ from the base, so with
+ * one, no gap or finding is marked as preexisting.
+ */
 export function createBaseComparison(sides: Sides, changes: UnitChanges, findClusterView: FindClusterView | undefined): BaseComparison {
   const { head, base, revision } = sides;
   const { affectedIds, findFormerUnit, records, uses } = changes;
@@ -71,12 +77,12 @@ export function createBaseComparison(sides: Sides, changes: UnitChanges, findClu
   async function settleUnknowns(unit: ApplyUnit, prediction: PredictedUnit): Promise<PredictedUnit> {
     const unresolvedChange = changes.findUnresolvedChange(unit);
     if (unresolvedChange !== undefined) return withUnresolvedChange(prediction, unresolvedChange);
-    // The changed file may be the one that holds the unknown values.
+    // The chart may read a changed file that its build does not show, so its unknown values may have changed too.
     if (unit.source.kind === "chart" && records.hasUnprovenChanges(unit)) return prediction;
     const plan = prediction.gaps.length === 0 ? prediction : markUntouchedGaps(prediction, sides, findClusterView?.(unit).own);
     const hasUnknowns = plan.gaps.some(({ cause }) => cause === "encrypted") || plan.objects.some(({ action }) => action === "notChecked");
     const own = hasUnknowns ? findClusterView?.(unit).own : undefined;
-    // With a note, the cluster has an earlier commit than the base.
+    // `own.note` is set if the base did not build, and the simulated cluster has an earlier commit instead.
     if (own?.outcome !== "built" || own.note !== undefined) return plan;
     if (unit.source.kind === "files") return settleUnchangedUnknowns(plan, revision, undefined);
     const [before, after] = await Promise.all([renderFormer(unit), head.render(unit, { trace: "objects" })]);
@@ -106,7 +112,7 @@ export function createBaseComparison(sides: Sides, changes: UnitChanges, findClu
     return crd && `${formatObjectKey(crd)} changes`;
   }
 
-  /** With a note, the simulated cluster has an earlier commit than the base. */
+  /** Whether the simulated cluster has the base's version of the unit. A `note` means that it has an earlier commit. */
   const standsForBase = (unit: ApplyUnit): boolean => findClusterView !== undefined && findClusterView(unit).own?.note === undefined;
 
   async function holdAgainstRenderings(plan: Plan, hasStates: boolean, planBase: BackstopContext["planBase"]): Promise<Plan> {
@@ -130,7 +136,10 @@ export function createBaseComparison(sides: Sides, changes: UnitChanges, findClu
     return comparisonNotes.length === 0 ? noted : { ...noted, comparisonNotes };
   }
 
-  /** The head decides for both sides, so that a problem which they share reads the same. */
+  /**
+   * Collects what decides whether a failure is certain. The unit's use comes from the head for both sides, so that a
+   * problem which both have gets the same wording and can be matched.
+   */
   async function describeDoubt(unit: ApplyUnit, { catalog }: UnitTree): Promise<DoubtContext> {
     const use = uses.get(unit);
     const isChanged = (file: string): boolean => changedFiles.has(toWorkingTreePath(revision, file));
@@ -154,7 +163,9 @@ export function createBaseComparison(sides: Sides, changes: UnitChanges, findClu
     return withNote(marked, `${own} declares ${plan.unit.name} as ${other} does, so their common changes are counted once`);
   }
 
-  /** Withdraws what a plan claims only because the cluster is simulated from the base, and tells its old problems from the new. */
+  /**
+   * Removes the predictions that are artifacts of simulating the cluster, and marks the problems that the base has too.
+   */
   async function settleSimulatedPlan(checked: Plan, planBase: BackstopContext["planBase"]): Promise<Plan> {
     const withoutGuesses = settleUnreadCreations(await settleRepeatedChanges(checked, head, changes), head, changes);
     const plan = markDuplicate(settleAdoptedObjects(withoutGuesses, sides));

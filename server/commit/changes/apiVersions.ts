@@ -1,4 +1,7 @@
-/** Judges a changed `apiVersion` without a cluster. The simulated one serves every version, and converts an object by renaming it. */
+/**
+ * Checks a changed `apiVersion` without a real cluster. The simulated cluster cannot reject one: it serves every
+ * version, and converts an object by only replacing its `apiVersion`.
+ */
 import { asMap, withEntry } from "../../../shared/fieldpath/value.ts";
 import { bundledKubernetesVersion, isBuiltInKind, listBundledKinds } from "../../../shared/schema/bundled.ts";
 import { getApiGroup } from "../../../shared/schema/kindNames.ts";

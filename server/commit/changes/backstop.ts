@@ -1,6 +1,7 @@
 /**
- * Holds a finished plan against the renderings of base and head, whatever the prediction has missed. Invariants: an object whose rendering
- * differs is never silently unchanged or absent, and one whose rendering is equal changes only for a named cause.
+ * Checks a finished plan against the renderings of base and head, to catch what the prediction has missed. Invariants:
+ * an object whose rendering differs is never silently unchanged or absent, and one whose rendering is equal changes
+ * only for a named cause.
  */
 
 import { groupBy } from "../../../shared/fieldpath/collections.ts";
@@ -23,7 +24,7 @@ export interface BackstopContext extends RemovalContext {
   readonly isNewUnit: boolean;
   /** Names what else in the change can alter an object, as a clause. */
   findOtherCause(): Promise<string | undefined>;
-  /** Plans the base against the same cluster. What that changes is no effect of the change. */
+  /** Plans the base against the same cluster. A change that this plan has too is not caused by the Git change. */
   planBase(): Promise<Plan | undefined>;
 }
 
@@ -31,7 +32,7 @@ export async function applyBackstop(plan: Plan, versions: ObjectVersions, contex
   const { isSimulated, sides } = context;
   const withoutRedefinitions = isSimulated ? settleRedefinedObjects(plan, versions, sides.revision.root, context) : plan;
   const withDifferences = await reportRemovedObjects(showDifferingObjects(withoutRedefinitions, versions, context), versions, context);
-  // A real cluster may differ from the base, so an equal rendering proves nothing there.
+  // A real cluster may have drifted from the base, so there an object can change although its renderings are equal.
   return isSimulated ? settleEqualObjects(withDifferences, versions, context) : explainUnchangedObjects(withDifferences, versions, context);
 }
 
@@ -132,8 +133,9 @@ function showDifferingObjects(plan: Plan, { differences }: ObjectVersions, conte
 }
 
 /**
- * The deployer was predicted to see no difference, which an edit with an unknown effect puts in doubt. A real cluster shows what the
- * deployer compares, such as an Application that its set does not update, so the verdict stands there.
+ * Removes the verdict "no sync", because an edit with an unknown effect may start a sync after all. This is only for a
+ * simulated cluster. A real one shows what the deployer compares, such as an Application that its ApplicationSet does
+ * not update.
  */
 function withoutNoSyncVerdict(plan: Plan): Plan {
   const { decision, ...undecided } = plan;
@@ -183,7 +185,10 @@ const unexplainedChange = {
   nextStep: "Check it against the cluster",
 } as const;
 
-/** A failure is left alone: its finding names the cause, and an error counts even if the base had it. */
+/**
+ * Handles objects that are predicted to change although their renderings are equal. A predicted failure is kept: its
+ * finding names the cause, and an error counts even if the base had it.
+ */
 async function settleEqualObjects(plan: Plan, versions: ObjectVersions, context: BackstopContext): Promise<Plan> {
   const replacements = new Map<PlannedObject, PlannedObject>();
   const causedNames: string[] = [];

@@ -13,7 +13,7 @@ interface ComparedBuilds {
   readonly before: BuiltUnit | undefined;
   readonly former: ApplyUnit | undefined;
   readonly isAffected: boolean;
-  /** The changed files within the reach of an incomplete set of inputs. */
+  /** The changed files that the unit may read although its builds do not show it, for example through a plugin. */
   readonly unprovenChanges: readonly string[];
 }
 

@@ -34,7 +34,10 @@ export interface FileClosure {
   add(files: Iterable<string>): Promise<void>;
   /** Whether the path is one of the files, or a folder around one. */
   covers(target: string): boolean;
-  /** Set once a whole folder is among the files, such as a link to one or a submodule. The indexes do not tell what includes its files. */
+  /**
+   * Whether one of the paths is a folder, such as a link to one or a submodule. The indexes cannot tell what includes
+   * the files in it.
+   */
   hasFolder(): boolean;
 }
 
@@ -139,8 +142,8 @@ function indexChartDependencies(texts: ReadonlyMap<string, string>): ReadonlyMap
 /** Lists the folders and files from which a unit is built. `root` is the root of the unit's own side. */
 export function listUnitPaths({ source, declaration, declaredAt }: ApplyUnit, root: string): readonly string[] {
   if (declaration?.renderBlocker !== undefined) {
-    // What a template reads is unknown: a helmfile may read anything beside it, and a generator anything below its fixed paths.
-    // The whole repository is not its own, but only within its reach.
+    // A template's inputs are unknown: a helmfile may read anything in its folder, and a generator anything below the
+    // fixed parts of its paths. The repository root is left out here, and `openReaders.ts` covers it.
     if (!declaration.isManifest) return [path.dirname(declaration.file)];
     const fixedParts = (declaration.pathPatterns ?? []).map((pattern) => joinWithin(root, findFixedPart(pattern)));
     return [...listDeclaredPaths(declaration), ...fixedParts.filter((folder) => folder !== root)];
@@ -190,7 +193,7 @@ function getInputTexts({ head, base, revision }: Sides, file: string): readonly 
   return [base.inputTexts.get(toMountPath(revision, file)), head.inputTexts.get(file)];
 }
 
-/** A recursive search also finds workflows and other YAML that no apply sends. */
+/** Whether a file may hold objects on either side. A recursive search also finds other YAML, such as CI workflows. */
 function holdsObjects(sides: Sides, file: string): boolean {
   return getInputTexts(sides, file).some(
     (text) => text !== undefined && [couldBeManifest, isLockedByGitCrypt, isLfsPointer].some((test) => test(text)),

@@ -18,7 +18,10 @@ export function haveOtherOutput(before: RenderedUnit, after: RenderedUnit, revis
   return printSorted(objectsBefore) !== printSorted(objectsAfter);
 }
 
-/** An object with a generated value differs at every render, so only its kind is compared. Its inputs decide instead. */
+/**
+ * Returns what to compare of an object. One with a random value differs at every render, so only its kind is compared,
+ * and a change is detected from the unit's inputs instead.
+ */
 export function getStableValue({ value, unknownInputs = [] }: RenderedObject): Value {
   return unknownInputs.some(({ name }) => name === randomInputName) ? (stringAt(value, "kind") ?? "") : value;
 }

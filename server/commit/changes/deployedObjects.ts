@@ -10,13 +10,15 @@ import { listMissingObjects } from "../simulation/baseGaps.ts";
 import { type ObjectVersion, toVersion } from "./objectVersions.ts";
 import { listWrittenObjects, type WrittenObject } from "./writtenObjects.ts";
 
-/** Its key has the namespace that it gets in the cluster, and its `file` is a path in its own tree. */
+/**
+ * An object of a unit. `key` has the namespace that it gets in the cluster, and `file` is a path in the unit's tree.
+ */
 export interface DeployedObject extends ObjectVersion {
   readonly origin: "rendered" | "written" | "template";
 }
 
 export interface Deployment {
-  /** With its deployer object as built. */
+  /** The unit, with its deployer object as built. */
   readonly unit: ApplyUnit;
   readonly release: Release | undefined;
   /** Hooks are left out, since no inventory has them. */
@@ -33,7 +35,7 @@ export async function findDeployment(tree: UnitTree, declaredUnit: ApplyUnit): P
   const isUnbuilt = rendered === undefined || rendering?.refusal !== undefined;
   const outcome = isUnbuilt ? "unbuilt" : listMissingObjects(rendered).length > 0 ? "partial" : "complete";
   const renderedObjects = (rendering?.objects ?? []).map(({ value, sources }) => toVersion(value, sources.get("")?.file));
-  // The working tree's files are not those of a tag or commit.
+  // A unit that is pinned to a tag or commit does not deploy the files of this tree, so they are not read.
   const lacksObjects = (isUnbuilt || (rendering?.leftOut ?? []).length > 0) && !rendered?.isPinned;
   const leftOut = lacksObjects ? selectLeftOut(await listWrittenObjects(tree, unit, isUnbuilt), renderedObjects) : [];
   const leftOutFiles = [...new Set(leftOut.flatMap(({ file, isTemplate }) => (isTemplate ? [] : file)))];
@@ -55,7 +57,10 @@ export async function findDeployment(tree: UnitTree, declaredUnit: ApplyUnit): P
   };
 }
 
-/** A patch can rename an object, so a file is taken as rendered if the build has as many objects of each kind from it. */
+/**
+ * Selects the written objects that the build lacks. A patch can rename an object, so a file counts as rendered if the
+ * build has as many objects of each kind from it.
+ */
 function selectLeftOut(written: readonly WrittenObject[], rendered: readonly ObjectVersion[]): readonly WrittenObject[] {
   const getOrigin = ({ key, file }: ObjectVersion): string => `${key.kind} ${file}`;
   const renderedByOrigin = groupBy(rendered, getOrigin);

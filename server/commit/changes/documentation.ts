@@ -12,7 +12,7 @@ import {
 import { getRepositoryRelativeName } from "../../repository/deployers/public.ts";
 import { listIncludingFolders, type Sides } from "./changedInputs.ts";
 
-/** Leaves out a file that a kustomization includes, and one of a chart that reads its own files. */
+/** Lists the changed documentation, except files that a kustomization includes or that a chart may read by `.Files`. */
 export async function findChangedDocumentation(sides: Sides): Promise<ReadonlySet<string>> {
   const { root, changedFiles } = sides.revision;
   const verdictsByFolder = new Map<string, Promise<boolean>>();

@@ -16,7 +16,9 @@ export interface FileReaders {
   readonly removedUnit: { readonly unit: ApplyUnit; readonly isShown: boolean; readonly isDeclaredHere: boolean } | undefined;
   /** The units that the file no longer declares, and whose removal no plan shows. */
   readonly undeclaredUnits: readonly ApplyUnit[];
-  /** A unit that has the file by the index, and that was not built from it. */
+  /**
+   * A unit that uses the file according to the index, but is not selected in this run or is pinned to a tag or commit.
+   */
   readonly absentUnit: ApplyUnit | undefined;
 }
 
@@ -44,7 +46,10 @@ export function createFileReaderFinder(sides: Sides, changes: UnitChanges, plans
     return globs.length === 0 ? [] : { globs, units };
   });
 
-  /** A run may also drop a unit, for example one that another cluster runs. */
+  /**
+   * Whether the change removes a unit of the base. Having no successor is not enough: the run may have left it out, for
+   * example because it belongs to another cluster.
+   */
   function isRemoved(unit: ApplyUnit): boolean {
     const successor = findSuccessor(unit);
     if (successor !== undefined) return changes.isMoved(successor);
@@ -52,7 +57,10 @@ export function createFileReaderFinder(sides: Sides, changes: UnitChanges, plans
     return unit.source.kind !== "kustomization" || !head.files.index.existsIn(toWorkingTreePath(revision, unit.source.folder));
   }
 
-  /** Whether a deployer that stays applied the object that declares the unit, or one above it. Its plan then has the removal. */
+  /**
+   * Whether a plan shows the unit's removal. One does if a remaining deployer applied the deployer object of the unit
+   * or of an ancestor.
+   */
   function isRemovalShown(unit: ApplyUnit, seenIds = new Set<string>()): boolean {
     const { id, tool, name, declaration, deployer, parent } = unit;
     if (declaration?.isManifest !== true || seenIds.has(id)) return false;

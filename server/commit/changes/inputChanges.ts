@@ -62,7 +62,10 @@ async function listUnrenderedChanges(sides: Sides, records: BuildRecords, plan: 
   return changes;
 }
 
-/** Undefined if the file cannot be read, or if a plan shows its change. `isUnrendered` is false if only a part of the unit is. */
+/**
+ * Undefined if the file cannot be read, or if a plan shows its change. `isUnrendered` is true if the whole unit was not
+ * rendered, and false if only a part of it is missing.
+ */
 async function outlineInput(sides: Sides, plan: Plan, file: string, isUnrendered: boolean): Promise<Outline | undefined> {
   const { head, base, revision } = sides;
   const formerFile = toMountPath(revision, file);
@@ -77,7 +80,7 @@ async function outlineInput(sides: Sides, plan: Plan, file: string, isUnrendered
   if (role === "template") return isUnrendered ? outlineTemplate(textBefore, textAfter) : undefined;
   const [before, after] = [parseDocuments(file, textBefore), parseDocuments(file, textAfter)];
   if (before === undefined || after === undefined) return undefined;
-  // Where a kustomization builds, its plan shows what a listed manifest adds, and that changes nothing else.
+  // If the kustomization builds, leave out its entries for local manifests: the plan already shows their objects.
   if (kustomizationNames.includes(basename(file)))
     return outlineKustomization(before[0], after[0], (entry) => isUnrendered || !isLocalManifestName(entry));
   const documents = [...before, ...after];
@@ -88,7 +91,7 @@ async function outlineInput(sides: Sides, plan: Plan, file: string, isUnrendered
   if (plan.unit.source.kind === "chart" || file === plan.unit.declaredAt.file || documents.some(isEncrypted)) return undefined;
   const isManifest = role === "manifest" || isListedAsResource(sides, file);
   const writtenAfter = readWrittenObjects(textAfter, file);
-  // A build can add to a name, but a longer name may also be that of another object.
+  // Match by substring, since a build can add a prefix or suffix, unless a longer name in the file matches too.
   const isBuiltFrom = ({ object, file: source, removal }: PlannedObject, { kind, name }: ObjectKey): boolean =>
     object.kind === kind &&
     object.name.includes(name) &&
@@ -113,7 +116,10 @@ function findTextFormat(file: string): (typeof textFormats)[number] | undefined 
   return textFormats.find(({ namePattern }) => namePattern.test(basename(file)));
 }
 
-/** These formats are read only roughly, so equal outlines must not pass for proof that an edit has no effect. */
+/**
+ * Outlines an env file, a helper template or Jsonnet. These are parsed only roughly, so equal outlines do not prove
+ * that an edit has no effect, and the result is then undefined.
+ */
 function outlineText(file: string, before: string, after: string): Outline | undefined {
   const outline = Math.max(before.length, after.length) > maxTextLength ? undefined : findTextFormat(file)?.outline(before, after);
   return outline?.before === outline?.after ? undefined : outline;

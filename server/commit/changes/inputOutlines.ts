@@ -15,10 +15,10 @@ const [maxValues, maxTemplateLength] = [10_000, 256 * 1024];
 /** Any value may end up in a Secret, so only booleans and the values of these keys are shown. */
 const publicKeyPattern =
   /(?:^|[.[])(?:version|(?:app|chart|default)Version|tag|image|repository|chart|replicas|replicaCount|cpu|memory|size|port|storageClass(?:Name)?)(?:\]\.value)?$/;
-/** The same for what identifies an object or a patch, and for a kustomization's settings. */
+/** Further keys whose values are shown: those that identify an object or a patch, and a kustomization's settings. */
 const structuralKeyPattern =
   /^(?:\[\d+\]\.)?(?:apiVersion|kind|metadata\.name(?:space)?|namespace|name(?:Prefix|Suffix)|op|path)$|^(?:images|replicas|patches)\[[^\]]*\]\.(?:name|newName|newTag|digest|count|path)$/;
-/** The lists whose items have names that are no secret, and say more than an index. */
+/** The lists whose items are printed by name instead of by index. These names are never secret. */
 const namedListPattern = /^(?:dependencies|helmCharts|helm\.parameters|images|replicas)$|(?:^|\.)(?:env|containers)$/;
 const pathListKeys = ["resources", "bases", "components"];
 /** A path, or an address without credentials. */

@@ -1,6 +1,7 @@
 /**
- * Says whether a unit's set of inputs is complete. Invariant: a unit is unaffected only if it is, and its builds agree, or if no file
- * changes within its reach.
+ * Finds the changed files that a unit may read without its build showing it, for example through a plugin. Invariant: a
+ * unit is unaffected only if all its inputs are known and its two builds agree, or if no file that it could read has
+ * changed.
  */
 import { memoize } from "../../../shared/fieldpath/collections.ts";
 import type { ApplyDeclaration } from "../../io/files/public.ts";
@@ -15,11 +16,11 @@ export interface InputSets {
   readonly readerFiles: readonly string[];
   /** Whether a change lies within the reach of the unit's own declaration. */
   isDeclarationReached(unit: ApplyUnit): boolean;
-  /** Lists the changed files that a unit may read although its builds do not show it. There are none if both sets are complete. */
+  /** Lists the changed files that a unit may read although its builds in base and head do not show it. */
   listUnprovenChanges(after: BuiltUnit, before: BuiltUnit | undefined): Promise<readonly string[]>;
 }
 
-/** Whether the real tool reads no other files of the repository than this build has. */
+/** Whether this build has read every repository file that the real tool would read. */
 export function hasCompleteInputs({ selection, rendered }: BuiltUnit): boolean {
   if (rendered === undefined) return selection.unit.source.kind === "files";
   const { refusal, leftOut = [] } = rendered.rendering;

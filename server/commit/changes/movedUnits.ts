@@ -8,9 +8,9 @@ import type { UnitTree } from "../selection/unitTree.ts";
 import type { Sides } from "./changedInputs.ts";
 
 /**
- * Returns the former unit by the ID of each moved one. Two units match if a file that only the one has equals a file that only the other
- * has, and neither matches a further unit. Of several that have such a file, as overlays have those of their base, a folder name that only
- * one on each side has decides. `findFormerByPath` finds the units that stayed in their place.
+ * Maps the ID of each moved unit to its former unit. A new and a removed unit match if a file that only one has equals
+ * a file that only the other has, and neither matches a third unit. If several units share that file, as overlays share
+ * their base, a folder name that is unique on each side decides. `findFormerByPath` finds the units that did not move.
  */
 export function matchMovedUnits(
   { head, base, revision }: Sides,
@@ -24,7 +24,10 @@ export function matchMovedUnits(
   const continuedIds = new Set(newSelections.map(({ unit }) => findFormerByPath(unit)?.id));
   const removedSelections = listOwnSelections(base, head).filter(({ unit }) => !continuedIds.has(unit.id));
 
-  /** Unrelated applications often have the same kustomization, so that counts only for an overlay without a manifest of its own. */
+  /**
+   * Lists the texts that can identify a moved unit. Unrelated applications often have identical kustomizations, so a
+   * kustomization counts only if the unit has no manifest among these files.
+   */
   function listOwnTexts({ inputs }: UnitSelection, isOnOtherSide: (file: string) => boolean): readonly string[] {
     const texts = inputs.flatMap(({ path, text }) => (path === undefined || isOnOtherSide(path) ? [] : text));
     return texts.some(couldBeManifest) ? texts.filter(couldBeManifest) : texts;
@@ -52,7 +55,7 @@ export function matchMovedUnits(
   return new Map(matches.flatMap(({ id, former }) => (matchesByFormer.get(former)?.length === 1 ? [[id, former] as const] : [])));
 }
 
-/** A release of the helm command stays the same one when its chart moves. */
+/** Finds the base's release with the same context, namespace and name, which survives a move of its chart. */
 export function findFormerRelease({ head, base }: Sides, unit: ApplyUnit): ApplyUnit | undefined {
   const identify = ({ tool, source }: ApplyUnit): string | undefined =>
     getToolProfile({ tool }).charts.isStandaloneRelease && source.kind === "chart"

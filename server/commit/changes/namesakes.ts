@@ -9,11 +9,14 @@ import type { UnitTree } from "../selection/unitTree.ts";
 import type { Sides } from "./changedInputs.ts";
 
 export interface Namesakes {
-  /** Returns the one in the unit's own cluster. Environments often use the same names, so the two must share a root and deploy the same. */
+  /**
+   * Returns the namesake in the unit's own cluster. Environments often use the same names, so the two units must share
+   * a root folder and deploy the same content.
+   */
   findInSameCluster(unit: ApplyUnit): ApplyUnit | undefined;
   /**
-   * Returns the one that the unit continues after its deployer object has moved to another file, if no other deployer applies either file.
-   * A folder that is named after another cluster or stage holds another object.
+   * Returns the namesake whose deployer object has moved to the unit's file, if no other deployer applies either file.
+   * A folder that is named after another cluster or stage is taken to hold a different object.
    */
   findMoved(unit: ApplyUnit): ApplyUnit | undefined;
   /** Whether the unit continues one of another folder, so that it is only presumed to be for the same cluster. */
@@ -30,14 +33,15 @@ export function indexNamesakes({ head, base, revision }: Sides): Namesakes {
   const sharesRoot = (unit: ApplyUnit, former: ApplyUnit): boolean =>
     findBaseRoots(former).some((root) => findHeadRoots(unit).includes(toWorkingTreePath(revision, root)));
 
-  /** A declaration that is copied into several folders is continued by none of them. */
+  /** Whether `former` may have moved to `unit`'s folder. A copy into several folders does not count as a move. */
   function mayHaveMoved(unit: ApplyUnit, former: ApplyUnit): boolean {
     const name = getRepositoryRelativeName(unit.declaredAt.file, [revision.root]);
     const formerName = getRepositoryRelativeName(former.declaredAt.file, [revision.folder]);
     const isOtherCopy = (other: ApplyUnit): boolean =>
       other.id !== unit.id && !base.selections.has(other.id) && getClusterIdentity(other) === getClusterIdentity(unit);
     const isEnabled = looksSetAside(formerName) && !looksSetAside(name);
-    // One that applies itself is written by a bootstrap, which adds a cluster without removing another.
+    // A deployer object that applies itself is written by a bootstrap. Adding a cluster that way does not remove
+    // another's object, so count this as a move even if the folder names suggest two environments.
     const appliesItself = base.catalog.findUnitsUsing(former.declaredAt.file).some(({ id }) => id === former.id);
     const isSameCluster = appliesItself || !areOtherEnvironments(name, formerName);
     return isSameCluster && !isEnabled && !head.catalog.findDeployedUnitsNamed(unit.name).some(isOtherCopy);
@@ -65,7 +69,10 @@ export function getClusterIdentity(unit: ApplyUnit): string {
   return JSON.stringify([formatKindAndName(value), namespace, getDestinationId(unit)]);
 }
 
-/** A parent may prune a deployer object that leaves it, so only its own comparison can pair its children. */
+/**
+ * Whether no other deployer applies the unit's deployer object. A parent may prune a child that moves away, so children
+ * are paired only when their parent is compared.
+ */
 function isOutermost({ catalog }: UnitTree, { id, parent, declaredAt }: ApplyUnit): boolean {
   return parent === undefined && catalog.findUnitsUsing(declaredAt.file).every((user) => user.deployer === undefined || user.id === id);
 }

@@ -85,7 +85,7 @@ export function pairObjects(sides: Sides, before: BuiltUnit | undefined, after: 
   };
 }
 
-/** A function of its own, so that the result does not keep both renderings in memory. */
+/** A separate function, so that the returned closure does not keep both renderings in memory. */
 function createEqualityLookup(
   differences: ObjectVersions["differences"],
   equalities: ReadonlyMap<ObjectId, "certain" | "rendered">,

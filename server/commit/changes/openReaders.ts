@@ -1,6 +1,7 @@
 /**
- * Finds the readers whose inputs no index lists, and the changed files within the reach of each. Names of files play no part: a plugin may
- * read a README. Only the head is searched, since a reader that the change edits is affected anyway.
+ * Finds the files and declarations whose inputs no index lists, such as plugins and Jsonnet, and the changed files that
+ * each may read. No file is ruled out by its name alone: a plugin may read a README. Only the head is searched, since a
+ * reader that the change edits is affected anyway.
  */
 import path from "node:path";
 import { getOrCompute, groupBy, groupByEachKey, memoize } from "../../../shared/fieldpath/collections.ts";
@@ -92,7 +93,7 @@ export function createReachSearch(head: UnitTree, revision: Revision, documentat
     return targets;
   }
 
-  /** Lists the files below a folder. If some cannot be listed, they may name anything. */
+  /** Lists the files below a folder. If some cannot be listed, returns the root, since they may refer to any file. */
   async function listFolderFiles(folder: string): Promise<readonly string[]> {
     let hasUnreadFile = false;
     const files = await findMatchingFiles({ globs: ["**/*"], roots: [folder], allowedRoots: [root] }, () => {
@@ -120,7 +121,7 @@ export function createReachSearch(head: UnitTree, revision: Revision, documentat
     return [...(await listReachOfProgram(folder, index.listPluginConfigs(folder))), ...listOuterPaths(await readText(file), [folder])];
   }
 
-  /** Lists the paths in the settings of a deployer, where they may also count from the root. */
+  /** Lists the paths in a deployer's settings, which may be relative to `folder` or to the repository root. */
   function listNamedPaths(text: string, folder: string): readonly string[] {
     const words = text.split(wordSeparator).filter((word) => word.includes("/") && /\w/.test(word));
     return [...listOuterPaths(text, [folder]), ...words.map((word) => joinWithin(root, word))];

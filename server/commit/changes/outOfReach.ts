@@ -27,7 +27,7 @@ import { createTextLoader } from "./changedInputs.ts";
 import { changesFolders, createReachSearch, workflowPattern } from "./openReaders.ts";
 
 const documentPattern = /\.(?:md|markdown|rst|adoc)$/i;
-/** Any other name may be put together by a template, as that of a values file often is. */
+/** Only hidden YAML files are ruled out by name. A template may compute any other name, as for a values file. */
 const hiddenFilePattern = /(?:^|\/)\.[^/]+\.ya?ml$/;
 /** The keys with which an Application or a HelmRelease names a file of any type. */
 const fileReferencePattern = /fileParameters|valueFiles|valuesFiles?/;
@@ -54,10 +54,11 @@ export async function isOutOfReach(head: UnitTree, revision: Revision, inputs: r
   for (const file of changedFiles) if (await isReadByItsPlace(file, revision)) return false;
 
   const { index } = head.files;
-  // One kustomization makes the index read all.
+  // Indexing one kustomization makes the index read all of them.
   const kustomization = inputs.find(({ path: file = "" }) => kustomizationNames.includes(path.basename(file)))?.path;
   await head.indexFiles(kustomization === undefined ? changedFiles : [...changedFiles, kustomization]);
-  // A generator goes by folders, whatever they hold, and a source fails without its own.
+  // A folder that is added or deleted matters whatever it holds: a directory generator lists folders, and a source
+  // whose folder is missing fails.
   if (index.listUnrenderedObjects().length > 0)
     for (const file of changedFiles) if (await changesFolders(head, revision, file)) return false;
   // A helmfile's templates can read any file.
@@ -82,7 +83,10 @@ function isHiddenFileOfOtherTool(name: string): boolean {
   return hiddenFilePattern.test(name) && !name.endsWith(projectConfigName) && !hasHiddenInputName(path.posix.basename(name));
 }
 
-/** Whether a path is a folder, holds a manifest, or lies in a chart, whose templates can read all of its files. */
+/**
+ * Whether a path may be read although nothing names it: it is a folder, holds a manifest, or lies in a chart, whose
+ * templates can read all of its files.
+ */
 async function isReadByItsPlace(file: string, revision: Revision): Promise<boolean> {
   for (const side of [file, toMountPath(revision, file)]) {
     const stats = await findStats(side);

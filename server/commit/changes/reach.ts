@@ -17,7 +17,9 @@ import type { InputSets } from "./inputSets.ts";
 export interface Reach {
   /** Whether the change can reach a unit, of the base or the head. */
   includes(unit: ApplyUnit): boolean;
-  /** Extends the reach to whatever refers to these changed objects. Resolves to true if that is news. */
+  /**
+   * Extends the reach to whatever refers to these changed objects. Resolves to true if any of them was not yet known.
+   */
   addChangedObjects(objects: readonly Value[]): Promise<boolean>;
   /** Whether a reference such as "Secret db" names an object that has changed. */
   hasChanged(reference: string): boolean;
@@ -115,7 +117,7 @@ export async function findReach(sides: Sides, changed: FileClosure, loadTexts: L
     if (!hasDeployers || !isApplicable) continue;
     // A patch can point a deployer at a folder that no object names as written.
     for (const folder of includingFolders.length > 0 ? includingFolders : [path.dirname(file)]) fileNames.add(getLastWord(folder));
-    // If the file is no input, it would not even be checked by itself, so nothing is ruled out.
+    // A changed manifest outside the run's inputs has no unit of its own as a fallback, so compare every unit.
     reachesEverything ||= !head.inputTexts.has(file) && !base.inputTexts.has(toMountPath(revision, file));
   }
   if (objectNames.size + fileNames.size > 0) await addMentioningFiles();

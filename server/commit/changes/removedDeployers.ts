@@ -1,6 +1,7 @@
 /**
- * What goes with a deployer object that the change removes, where no inventory in the compared cluster tells: the object is at the top, it
- * deploys to another cluster, or its build lacks a part. The base's files stand in for the inventory.
+ * Finds what is deleted together with a removed deployer object, where the compared cluster has no inventory to tell:
+ * nothing applies that object, it deploys to another cluster, or its build is incomplete. The base's files stand in for
+ * the inventory.
  */
 import { asMap, type Value, withEntry } from "../../../shared/fieldpath/value.ts";
 import { readDocumentsAsKubectl } from "../../../shared/manifest/kubectlValues.ts";
@@ -108,7 +109,7 @@ export async function followCascade(base: UnitTree, units: readonly ApplyUnit[],
   };
 }
 
-/** Whether the object is the unit's deployer object, or a generator that takes that along. */
+/** Whether `key` is the unit's deployer object, or a generator whose deletion also deletes that object. */
 export function isDeletedWith({ deployer }: ApplyUnit, key: ObjectKey): boolean {
   function hasKey(object: Value): boolean {
     const { kind, name, namespace = key.namespace } = readObjectKey(object);
@@ -118,11 +119,11 @@ export function isDeletedWith({ deployer }: ApplyUnit, key: ObjectKey): boolean 
   return (value !== undefined && hasKey(value)) || (generatedBy !== undefined && hasKey(generatedBy) && hasCascadingDeletion(generatedBy));
 }
 
-/** Says what would go with the deployer objects that a file loses, if someone deletes those. Undefined if nothing is known to. */
+/** Lists what would be deleted if someone deleted these units' deployer objects. Undefined if that is nothing. */
 export async function findPossibleCascade(base: UnitTree, removedUnits: readonly ApplyUnit[]): Promise<ChangedFile["cascade"]> {
   const units = removedUnits.filter(({ deployer }) => deployer && (!deployer.generatedBy || hasCascadingDeletion(deployer.generatedBy)));
   const { generatedKeys, isIncomplete, ...cascade } = await followCascade(base, units, (object, paths) => judgeData(base, object, paths));
-  // A unit that applies its own deployer object would name that again.
+  // A unit may apply its own deployer object, which must not be listed as part of its own cascade.
   const distinctObjects = new Map(cascade.objects.map((object) => [getObjectId(object.key), object]));
   const objects = [...distinctObjects.values()].filter(({ key }) => !units.some((unit) => isDeletedWith(unit, key)));
   if (objects.length + generatedKeys.length === 0 && !isIncomplete) return undefined;
@@ -157,7 +158,7 @@ export function listRemovedRoots({ head, base, revision }: Sides, changes: UnitC
     const isSelf = ({ id, isBootstrap }: ApplyUnit): boolean => isBootstrap === true || id === unit.id;
     if (appliers.some((applier) => !isSelf(applier) && getToolProfile(applier).keepsInventory)) return false;
     if (appliers.some(isSelf)) return true;
-    // One that the deployer above it does not list is switched off.
+    // A deployer object that lies in another unit's folder without being listed there is disabled, not applied by hand.
     const isBelow = (other: ApplyUnit): boolean =>
       other.id !== unit.id && listUnitPaths(other, revision.folder).some((folder) => folder !== revision.folder && isWithin(file, folder));
     const isSwitchedOff = base.files.index.findDisablingKustomization(file) !== undefined || base.catalog.listDeployedUnits().some(isBelow);

@@ -68,7 +68,7 @@ export async function reportRemovedObjects(plan: Plan, versions: ObjectVersions,
     else if (isChartCrd || isSyncHook(unit, value) || (unit.source.kind === "chart" && describeHelmOrArgoHook(value) !== undefined))
       unapplied.push({ ...change, note: `${unit.name} no longer has ${isChartCrd ? "" : "the hook "}${formatObjectKey(key)}` });
     else if (await context.isMoved(key)) continue;
-    // A real cluster may never have had the object, and its inventory has said so.
+    // The inventory of a real cluster shows nothing to prune here. The cluster may never have had the object.
     else if (!context.isSimulated && !mayBeLeftOut) undeletedNames.push(formatObjectKey(key));
     else {
       const deletion = context.isSimulated && mayBeLeftOut ? planDeletionBesideGap(plan, version, context) : undefined;
@@ -82,7 +82,10 @@ export async function reportRemovedObjects(plan: Plan, versions: ObjectVersions,
   return withNote({ ...plan, objects, gaps, ...(unapplied.length > 0 && { unapplied }) }, undeletedNames.length === 0 ? undefined : note);
 }
 
-/** Leaves out an object that only gets another hash, or whose namespace is only spelled out or left to the default. */
+/**
+ * Lists the objects that only the base renders. Leaves out one whose name only gets another hash suffix, or whose
+ * namespace only changes between explicit and default.
+ */
 function listRemovedObjects({ objects }: Plan, { differences }: ObjectVersions): readonly ObjectVersion[] {
   const sentObjects = objects.filter(({ removal }) => removal === undefined);
   const sentIds = new Set(sentObjects.map(({ object }) => getObjectId(object)));
@@ -96,7 +99,10 @@ function listRemovedObjects({ objects }: Plan, { differences }: ObjectVersions):
   });
 }
 
-/** Returns a test for an object that a partial rendering only leaves out. It has a gap of its own, and is not removed. */
+/**
+ * Returns a test for whether an object is still in its file. If a partial rendering lacks such an object, it has a gap
+ * and is not removed.
+ */
 function createStillWrittenTest({ head }: Sides): (version: ObjectVersion) => boolean {
   const namesByFile = new Map<string, ReadonlySet<string>>();
   function listNames(file: string): ReadonlySet<string> {
@@ -112,7 +118,10 @@ function toUnappliedRemoval({ unit }: Plan, { key, file = unit.declaredAt.file }
 
 export const unrenderedPartCondition = "It stays only if the part that was not rendered defines it too";
 
-/** The part that was not rendered, such as a remote base, could define the object too. Undefined if the deployer is not known. */
+/**
+ * Plans a deletion as only possible, because an unrendered part, such as a remote base, could define the object too.
+ * Undefined if the deployer is not known.
+ */
 function planDeletionBesideGap({ unit }: Plan, version: ObjectVersion, context: RemovalContext): PlannedObject | "kept" | undefined {
   const [pruned] = resolvePrunedObjects({ controller: unit.deployer }, [version.value]);
   if (pruned === undefined) return undefined;
@@ -123,7 +132,7 @@ function planDeletionBesideGap({ unit }: Plan, version: ObjectVersion, context: 
   return withRenderedDiff(planned, version, undefined, context);
 }
 
-/** Judges an object that no cluster has shown, by the project config of these files. A later one overrules an earlier. */
+/** Judges whether deleting an object loses data, by the project config that applies to `paths`. Later paths win. */
 export function judgeData({ files }: UnitTree, object: Value, paths: readonly (string | undefined)[]): DataFate {
   const settings = paths.flatMap((file) => Object.entries((file && files.getRules(file)?.dataKinds) || {}));
   return judgeDeletion(object, { dataKinds: Object.fromEntries(settings) });
@@ -156,7 +165,7 @@ export function planPossibleDeletion(
   );
 }
 
-/** Whether a file's text hides its objects, so that it may still hold them. */
+/** Whether a text is a Git LFS pointer or locked by git-crypt, so that the file's objects cannot be read. */
 export function isUnreadableText(text: string): boolean {
   return isLfsPointer(text) || isLockedByGitCrypt(text);
 }

@@ -5,7 +5,10 @@ import type { RenderedUnit } from "../../repository/catalog/public.ts";
 
 const chartPartPattern = /^(?:(?:templates|crds|charts)\/|(?:Chart|values|requirements)\.(?:yaml|lock|schema\.json)$|\.helmignore$|\.\.\/)/;
 
-/** Helm loads every file of a chart's folder, also the values that only another release takes. */
+/**
+ * Whether a loaded file can affect the rendering. Helm loads every file in a chart's folder, including the values files
+ * of other releases.
+ */
 export function isRenderedFrom({ release, rendering, deployerInputs }: RenderedUnit, file: string): boolean {
   if (release === undefined || !path.isAbsolute(release.chart) || release.values.includes(file) || deployerInputs?.has(file)) return true;
   const name = toSlashes(path.relative(release.chart, file));

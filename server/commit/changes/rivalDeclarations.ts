@@ -27,7 +27,7 @@ export function createRivalLister(tree: UnitTree, root: string): (unit: ApplyUni
   });
   return (unit) => {
     const own = describe(unit);
-    // What a deployer applies is in the cluster, whatever else declares it.
+    // If a deployer applies this declaration, it is the one in the cluster, and so has no rivals.
     if (unit.deployer === undefined || own.isDeployed) return [own];
     const identity = identify(unit);
     const namesakes = tree.catalog
@@ -37,7 +37,10 @@ export function createRivalLister(tree: UnitTree, root: string): (unit: ApplyUni
   };
 }
 
-/** A folder stands for a cluster. Another folder is for the same one only if it holds copies, or if a deployer has taken the object over. */
+/**
+ * Whether two declarations are for one cluster. Different root folders are taken for different clusters, unless one
+ * declaration is a set-aside copy or a deployer applies `other`.
+ */
 function shareCluster(own: Declaration, other: Declaration): boolean {
   if (areOtherEnvironments(own.roots.join(), other.roots.join())) return false;
   return own.roots.some((root) => other.roots.includes(root)) || own.isSetAside !== other.isSetAside || other.isDeployed;

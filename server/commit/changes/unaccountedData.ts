@@ -1,6 +1,7 @@
 /**
- * The net under all predictions of data loss. Invariant: an object with data that the base deploys is deployed by the head too, or is in a
- * plan as deleted or kept, or its deployer never deletes it. Any other is reported as "may lose data", whatever gap has hidden it.
+ * The last check for data loss that the predictions have missed. Invariant: an object with data that the base deploys
+ * is deployed by the head too, or is in a plan as deleted or kept, or its deployer never deletes it. Any other is
+ * reported as "may lose data", even if a gap hides it.
  */
 import { memoize } from "../../../shared/fieldpath/collections.ts";
 import { stringAt, type Value } from "../../../shared/fieldpath/value.ts";
@@ -46,7 +47,10 @@ interface Departure extends PossibleDeletion {
 /** The gaps that a read of the cluster causes. They have their own exit code, and the editor fills them from the base. */
 const readGapCauses: readonly GapCause[] = ["not-permitted", "unreachable", "unlisted-kinds", "no-schema", "stale"];
 
-/** `isSimulated`: the base stands in for the cluster. A real cluster's answer overrules the base, so only its gaps are filled. */
+/**
+ * `isSimulated` is set if the base stands in for the cluster. With a real cluster, its answers take precedence, and the
+ * base is used only where a plan has a gap.
+ */
 export function createDataAccount(sides: Sides, changes: UnitChanges, isSimulated: boolean): DataAccount {
   const { head, base, revision } = sides;
   const findHeadRoots = createRootFinder(head);
@@ -122,7 +126,9 @@ export function createDataAccount(sides: Sides, changes: UnitChanges, isSimulate
       });
   }
 
-  /** A generator's own plan has no former unit, and deletes the units that its file no longer generates. */
+  /**
+   * Lists the units that a generator's file no longer generates. The generator's own plan has no former unit to ask.
+   */
   function listUngeneratedUnits({ declaredAt }: ApplyUnit): readonly ApplyUnit[] {
     return [...changes.droppedIds]
       .flatMap((id) => base.selections.get(id)?.unit ?? [])
@@ -169,7 +175,7 @@ export function createDataAccount(sides: Sides, changes: UnitChanges, isSimulate
     for (const departure of mayLose && before ? await listDepartures(run, before) : []) {
       const { key, object, race } = departure;
       if (isPlanned(key) || (before !== undefined && (await isTakenOver(key, before.unit)))) continue;
-      // A deleted deployer object does not wait for another unit to take its objects over.
+      // Deleting a deployer object deletes its objects at once, even those that another unit is about to take over.
       const losses = (await followDeletion(key, children)).filter((cascaded) => deletionLosesData(cascaded) && !isPlanned(cascaded.key));
       if (losses.length === 0 && !deletionLosesData(departure)) continue;
       const planned = planPossibleDeletion(departure, unit.declaredAt, head.getRuleConfig(unit.declaredAt.file));
@@ -210,7 +216,7 @@ export function createDataAccount(sides: Sides, changes: UnitChanges, isSimulate
 
 const emptyClaimsFate: DataFate = { kind: "atRisk", reason: "the one that replaces it starts on empty claims" };
 
-/** Whether an object whose claims outlive it gets another name or namespace, and with that other claims. */
+/** Whether an object whose volume claims outlive it gets another name or namespace, and so starts with new claims. */
 function leavesClaimsBehind({ key, value }: DeployedObject, fate: DataFate, newObjects: readonly DeployedObject[]): boolean {
   const keepsClaims = fate.kind === "retained" ? fate.isInVolumes : fate.kind === "none" && findAbandonedClaims(value, null) !== undefined;
   const isSuccessor = ({ kind, name, namespace }: ObjectKey): boolean =>
@@ -228,7 +234,10 @@ function listIds({ objects }: Deployment): ReadonlySet<string> {
   return new Set(objects.map(({ key }) => getObjectId(key)));
 }
 
-/** Whether the run deletes a deployer object that left its files. What that takes along has it as its owner. */
+/**
+ * Whether the run deletes a deployer object that left the files, and so starts a cascade. Objects that are deleted by
+ * that cascade have a `removal.owner`, and do not count.
+ */
 function isCascadingDeletion({ action, removal, handover, fate }: PlannedObject): boolean {
   const isDeleted = action === "delete" && handover === undefined && ["now", "maybe"].includes(fate?.when ?? "now");
   return isDeleted && removal?.cascades === true && removal.owner === undefined;
@@ -245,13 +254,13 @@ function createStillDeployedTest({ head, revision }: Sides, before: Deployment, 
   const isSameRelease = identifyRelease(before) === identifyRelease(after);
   const isUnreadable = (file: string): boolean => isUnreadableText(head.inputTexts.get(file) ?? "");
   return ({ key, file, origin }) => {
-    // A template that a side has not rendered shows no name, so it stands for the objects of its kind.
+    // An unrendered template's object names are unknown, so its objects are matched by kind and file.
     const templateId = getTemplateId(key.kind, file);
     if (origin === "template") return isSameRelease && (ids.has(getObjectId(key)) || templateIds.has(templateId));
     if (ids.has(getObjectId(key)) || (isSameRelease && unrenderedTemplateIds.has(templateId))) return true;
     const headFile = file && toWorkingTreePath(revision, file);
     if (headFile === undefined) return after.outcome !== "complete";
-    // The new version of a chart or base from elsewhere is likely to have what the old one had.
+    // If the new version of a remote or packaged source was not fully rendered, assume that it still has the object.
     const isFromElsewhere = headFile === file || /\.tgz(?:$|[\\/])/.test(headFile);
     return isUnreadable(headFile) || (isFromElsewhere && after.outcome !== "complete");
   };

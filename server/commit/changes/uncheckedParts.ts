@@ -1,4 +1,7 @@
-/** Finds the part of a unit in which the effect of a changed input could lie unseen. Not every gap is one: many leave all objects compared. */
+/**
+ * Finds the parts of a unit that could hide the effect of a changed input. Many gaps hide nothing, because all objects
+ * are still compared.
+ */
 import { groupBy } from "../../../shared/fieldpath/collections.ts";
 import { getIdentityWithoutHash, type NotCheckedReason } from "../../repository/deployers/public.ts";
 import type { Plan } from "../../unit/types/public.ts";
@@ -38,7 +41,7 @@ export function findUncheckedParts({ head, revision }: Sides, plan: Plan, versio
     const version = after.at(-1) ?? before.at(-1);
     if (version === undefined) return [];
     const { key, file = "" } = version;
-    // The object's own manifest is then listed.
+    // The object's own manifest changed, so the report lists the gap under that file.
     if (changedFiles.has(file) && hasWrittenObjects(head, file)) return [];
     const identity = getIdentityWithoutHash(key);
     if (plannedIdentities.has(identity)) return objectGapsByIdentity.get(identity)?.[0] ?? [];

@@ -16,8 +16,8 @@ export type UnitUse =
   /** Another declaration of the same deployer object is more likely to be the one in the cluster. */
   | "superseded"
   /**
-   * A search has found it beside the folders of deployers, none of which reads it. Or it is a deployer object that the change puts out of
-   * their reach.
+   * No deployer reads it, in a repository that has deployers: a recursive search found it beside their folders, or it
+   * is a deployer object that the change puts where no deployer applies it.
    */
   | "unread"
   /** It only looks new: the change has removed what applied or disabled it. */
@@ -116,7 +116,10 @@ export function createUnitUses(sides: Sides, changed: FileClosure, findFormerUni
       );
   }
 
-  /** Of two declarations that are otherwise equal, the one that somebody edits is in use. One whose file is deleted is not. */
+  /**
+   * Whether a rival is more likely to be the declaration in the cluster. At equal rank, the one that the change edits
+   * wins. A rival whose file is deleted does not count.
+   */
   function isOutranked([own, ...rivals]: readonly [Declaration, ...Declaration[]]): boolean {
     const getFile = ({ unit }: Declaration): string => toWorkingTreePath(revision, unit.declaredAt.file);
     const isEdited = (declaration: Declaration): boolean => revision.changedFiles.includes(getFile(declaration));

@@ -1,4 +1,7 @@
-/** Finds the inputs that the deployer could read in the base and we cannot. A rendering may pass over such a file without a word. */
+/**
+ * Finds the base's inputs that the deployer could read and we cannot, such as Git LFS files. A rendering may skip such
+ * a file without an error.
+ */
 import path from "node:path";
 import { memoize } from "../../../shared/fieldpath/collections.ts";
 import { toSlashes, toWorkingTreePath, type UnreadableFile } from "../../io/files/public.ts";

@@ -35,7 +35,7 @@ export function findChangedInput(
   });
 }
 
-/** Equal renderings prove nothing about such a unit, so its plan gets a gap. */
+/** Adds a gap for a changed ConfigMap or Secret that no build could look up. Equal renderings prove nothing then. */
 export function withUnresolvedChange(plan: PredictedUnit, reference: string): PredictedUnit {
   const gap: Gap = {
     cause: "unknown-input",

@@ -34,7 +34,9 @@ function isConfinedToManifests({ unit, objects, texts }: PredictedUnit, { head, 
   return changedInputs.length > 0 && changedInputs.every(isComparedManifest) && keepsAllObjects;
 }
 
-/** A gap with an empty list of kinds is about the base's own rendering. */
+/**
+ * Whether a gap is for an input that was not rendered. With empty `kinds`, it is about the base's rendering instead.
+ */
 function isAboutMissingInput({ cause, kinds }: Gap): boolean {
   return (cause === "not-fetched" || cause === "unsupported") && kinds?.length !== 0;
 }

@@ -77,7 +77,10 @@ function isDeclared({ defaults }: ValuesProbe, keys: readonly string[]): boolean
   });
 }
 
-/** Finds a sibling with a similar name, or else the same name elsewhere. A key that the former chart had too is no successor. */
+/**
+ * Suggests a key for an unused value: a sibling with a similar name, or else the same name elsewhere. Keys that the
+ * former chart had too are skipped, since they cannot be the new name.
+ */
 function findNearestKey(keys: readonly string[], { defaults }: ValuesProbe, former: ValuesProbe | undefined): string | undefined {
   const [name = "", parent] = [keys.at(-1), keys.slice(0, -1)];
   const candidates = [...defaults].flatMap(([id, value]) => (former?.defaults.has(id) || id === toId(keys) ? [] : [value.keys]));

@@ -21,11 +21,14 @@ export interface WrittenObject extends ObjectVersion {
   readonly isTemplate?: true;
 }
 
-/** Kustomizations can include each other's folders many times over. */
+/** Limits the work, since kustomizations can include the same folders many times over. */
 const maxReads = 5_000;
 const maxObjects = 20_000;
 
-/** With `isUnbuilt`, the files that the deployer finds by itself are read too. Otherwise the build has those, or has left them out on purpose. */
+/**
+ * With `isUnbuilt`, this also reads a chart's templates and the manifests in a folder without a kustomization.
+ * Otherwise the build has those, or has left them out on purpose.
+ */
 export async function listWrittenObjects(tree: UnitTree, unit: ApplyUnit, isUnbuilt: boolean): Promise<readonly WrittenObject[]> {
   const [root] = tree.files.getWorkspaceScope().repositoryRoots;
   let remainingReads = maxReads;
@@ -86,7 +89,9 @@ export async function listWrittenObjects(tree: UnitTree, unit: ApplyUnit, isUnbu
     return targets;
   }
 
-  /** Reads a folder without a kustomization. Flux builds those of its subfolders. */
+  /**
+   * Reads a folder without a kustomization. In the `nested` mode, as in Flux, a subfolder's kustomization is followed.
+   */
   async function scanFolder(folder: string, readMode: string): Promise<readonly WrittenObject[]> {
     const isRecursive = readMode === "tree" || readMode === "nested";
     const files = [...tree.inputTexts.keys()].filter((file) => (isRecursive ? isWithin(file, folder) : path.dirname(file) === folder));
@@ -131,7 +136,9 @@ function parseDocuments(text: string): readonly Value[] {
   return text.length > maxDocumentLength ? [] : readDocumentsAsKubectl(text).documents;
 }
 
-/** Flux and Argo CD name their edits of a build as a kustomization does, apart from Flux's namespace. */
+/**
+ * Reads a Flux or Argo CD spec as a kustomization. The field names are the same, except for Flux's `targetNamespace`.
+ */
 function readDeployerLayer(spec: Value | undefined): Value {
   const layer = new Map(asMap(valueAt(spec, "source", "kustomize") ?? spec));
   return layer.set("namespace", stringAt(layer, "targetNamespace") ?? stringAt(layer, "namespace") ?? null);
@@ -168,7 +175,10 @@ function withIdentity(object: WrittenObject, name: string, namespace: string | u
   return { ...object, key, value };
 }
 
-/** Makes YAML of a template. A line that starts with an action is dropped, and any other action becomes a word made of its own. */
+/**
+ * Turns a template into parsable YAML. A line that starts with an action is dropped, and any other action becomes a
+ * placeholder: `{{ .Release.Name }}` becomes `(Release.Name)`.
+ */
 function withoutActions(template: string): string {
   const toWord = (action: string): string => `(${action.match(/[A-Za-z]\w*/g)?.join(".") ?? ""})`;
   const lines = template.split("\n").filter((line) => !line.trimStart().startsWith("{{"));

@@ -55,7 +55,9 @@ const helmWrappers: OptionsByPattern = [
   ],
 ];
 
-/** Flux and Argo CD always force conflicts. Both quote kubectl's wording, so kubectl comes last. */
+/**
+ * Flux and Argo CD have no `forceConflicts`, since they always force. They quote kubectl's errors, so kubectl is last.
+ */
 const otherTools: OptionsByPattern = [
   [
     /pulumi\.com\/(?:patchForce`|registry)|Server-Side Apply field conflict/,
@@ -88,7 +90,7 @@ export function createCommandIdentifier(text: string): (offset: number) => Faile
   const defaultOptions = (helmPattern.test(text) ? optionsOfHelm : findOptions(otherTools, text)) ?? unknownToolOptions;
   return (offset) => {
     const before = text.slice(Math.max(0, offset - lookbehindLength), offset);
-    // What precedes an earlier conflict belongs to that one.
+    // Ignore the text before the previous conflict error, since it describes that error.
     const ownPrefix = before.slice(Math.max(0, before.lastIndexOf("Apply failed with ")));
     const hookEvent = [...ownPrefix.matchAll(/Hook ([a-z-]{1,20}) \S{1,400} failed/g)].at(-1)?.[1];
     const isHelm = helmPattern.test(ownPrefix);
@@ -99,7 +101,7 @@ export function createCommandIdentifier(text: string): (offset: number) => Faile
   };
 }
 
-/** Helm never forces a hook, and `helm test` cannot skip its own. */
+/** Selects the options that apply to a hook. Helm never forces a hook, and `helm test` has no `--no-hooks`. */
 function selectHookOptions({ skipHooks }: CommandOptions, event: string): CommandOptions {
   return skipHooks === undefined || event.startsWith("test") ? {} : { skipHooks };
 }

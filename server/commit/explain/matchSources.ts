@@ -96,7 +96,7 @@ function findErrorSourceInObject(error: ApplyError, plan: Plan, plannedObject: P
   return { source, matchStrength, advice: finding && composeAdviceWithCommand(finding, describeCommandOrPreview) };
 }
 
-/** Returns the longest start of a printed path that the object has. */
+/** Returns the longest prefix of a printed path that exists in the object. */
 function findEnclosingPath(printedPath: string, parsePath: (text: string) => FieldPath | undefined): FieldPath | undefined {
   const ends = [...printedPath.matchAll(/[.[]|$/g)].map(({ index }) => index).reverse();
   for (const end of ends) {

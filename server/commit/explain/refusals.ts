@@ -198,7 +198,7 @@ const validationErrors: readonly KnownApplyError[] = [
 
 const adviceOnResources = "Set the container's resources as the error says, or change that policy of the namespace";
 
-/** A workload's controller gets these when it creates a pod, and records them in an event. */
+/** Errors that a workload's controller gets when it creates a pod, and records in an event. */
 const podRefusals: readonly KnownApplyError[] = [
   {
     pattern: /violates? PodSecurity "(?<level>baseline|restricted):/g,

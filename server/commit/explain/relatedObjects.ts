@@ -1,4 +1,4 @@
-/** The errors that another object causes, because it is in the way or missing. */
+/** The errors that are caused by a second object: one that collides with the applied object, or one that is missing. */
 import type { KnownApplyError } from "./knownError.ts";
 
 const collision = {

@@ -7,7 +7,7 @@ export interface WriteProblem {
   readonly problem: string;
 }
 
-/** A file that has this text already counts as written. `taken`: it has another. */
+/** Counts as "written" if the file already has this text. Returns "taken" if it exists with a different text. */
 export async function writeNewFile(folder: string, name: string, text: string): Promise<"written" | "taken" | WriteProblem> {
   const file = path.resolve(folder, name);
   try {

@@ -1,6 +1,6 @@
 /**
- * Writes JSON patches to files for `kubectl patch --patch-file`. Such a line is short and has no inner quotes, so every shell passes it on.
- * Invariant: a file is named after its content, so none is ever overwritten.
+ * Writes JSON patches to files for `kubectl patch --patch-file`. That command is short and has no nested quotes, so it
+ * works in every shell. Invariant: a file is named after its content, so none is ever overwritten.
  */
 import { createHash } from "node:crypto";
 import { mkdir } from "node:fs/promises";
@@ -55,7 +55,7 @@ export async function writePatchFiles(files: readonly PatchFile[], folder: strin
 
 export interface PastableCommand {
   readonly command: AdvisedCommand;
-  /** The line to run in the folder. A command that sends no JSON patch keeps its own. */
+  /** The command line, with `--patch-file` if it sends a JSON patch. Other commands keep their original line. */
   readonly line: string;
   /** The line that undoes it until the next apply, if there is one. */
   readonly undoLine: string | undefined;

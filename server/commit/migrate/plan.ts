@@ -89,7 +89,7 @@ export function planMigration(plan: Plan, { folder, isForced, getFileName }: Mig
   if (sourceFolder !== undefined && isRendered) {
     const name = path.relative(folder, sourceFolder) || ".";
     const source: MigrationSource = release ? toChartSource(release, folder) : ["-k", name];
-    // A chart renders as a whole or not at all, so its gaps hide no object.
+    // A chart renders as a whole or not at all, so a gap in it cannot mean that objects are missing.
     const hasUnknownObjects = release === undefined && gaps.length > 0;
     applyMigrations.push(planSingleApplyMigration(name, source, listSnapshots(objects), { isForced, hasUnknownObjects }));
   } else {

@@ -1,4 +1,4 @@
-/** Formats the preview of a retirement: the verdict, a summary that says once what holds for several objects, and then each object. */
+/** Formats the preview of a retirement: the verdict, a summary of what the objects have in common, and each object. */
 import { groupBy } from "../../../shared/fieldpath/collections.ts";
 import { formatCount, formatList, formatObjectKey, toSanitizedLine } from "../../../shared/ownership/words.ts";
 import { summarizeConsequences } from "../../checks/resolutions/public.ts";
@@ -55,7 +55,10 @@ function groupSentences(objects: readonly RetiredObject[], listSentences: (objec
   });
 }
 
-/** The summary names only a few objects per line. What holds for all of them, and the tools' own labels, are not repeated. */
+/**
+ * Lists each object's details, since the summary names only a few objects per line. Leaves out the lines that all
+ * objects share, and changes to the tools' own labels.
+ */
 function listDetails(objects: readonly RetiredObject[]): readonly string[] {
   const listLines = (retired: RetiredObject): readonly string[] => [
     ...new Set(retired.consequences.filter(({ category }) => category !== "bookkeeping").map(({ text }) => text)),

@@ -33,14 +33,16 @@ export interface RetiredObject {
   readonly passed: readonly string[];
   readonly removed: readonly string[];
   readonly withheld: readonly string[];
-  /** All that the command and the next apply change. Each of the two has its gravest consequence first. */
+  /**
+   * What the command changes, and then what the next apply changes. Each part has its most serious consequence first.
+   */
   readonly consequences: readonly RetirementConsequence[];
   /** The fields on which the next apply still conflicts. */
   readonly conflicts: readonly string[];
   readonly preview?: RetirementPreview;
   /** Why there is no command, although something is left to retire. */
   readonly problem?: string;
-  /** The command with its patch in the line. Absent if that is too long for a command line. */
+  /** The command with its patch inline. Absent if that is too long for a command line. */
   readonly command?: string;
   readonly patch?: PatchCommand;
 }
@@ -112,8 +114,8 @@ function toConsequenceOf(cause: RetirementConsequence["cause"]): (consequence: C
 }
 
 /**
- * Naming a manager says that it deployed the object, even if its entry has little in common with the file. A controller or an edit by hand
- * needs a role in `.field-ownership.yaml` first.
+ * Treats the manager that the user named as a deployer, even if its entry has little in common with the file. A manager
+ * that counts as a controller or as a manual edit first needs the deployer role in `.field-ownership.yaml`.
  */
 function withDeployerRole(snapshot: Snapshot, managerName: string): Snapshot {
   const { live, names } = snapshot;

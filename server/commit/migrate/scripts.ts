@@ -12,7 +12,7 @@ export interface Script {
   /** The lines of its heading. */
   readonly comments: readonly string[];
   readonly patches: readonly PatchFile[];
-  /** What it says of an object whose patch fails, after the object's name. */
+  /** The message that the script prints after an object's name if its patch fails. */
   readonly failureText: string;
 }
 

@@ -19,7 +19,10 @@ export function findBlockedUnits(
   liveSpecUnitIds: ReadonlySet<string>,
 ): ReadonlyMap<Plan, UnitDecision> {
   const decisions = new Map<Plan, UnitDecision>();
-  /** A unit that only waits for its parent keeps its old object, which stays ready. */
+  /**
+   * The blocked units that will not be Ready. One that only waits for its parent keeps its live object, and stays
+   * Ready.
+   */
   const unreadyPlans = new Set<Plan>();
   const containerDeletions = listContainerDeletions(plans);
 
@@ -28,7 +31,10 @@ export function findBlockedUnits(
     return origin !== undefined && origin !== user && !decisions.has(origin);
   }
 
-  /** Without that order, the unit may become ready before its Namespace or CRD goes. */
+  /**
+   * Whether the unit starts after another unit has pruned a Namespace or CRD that it needs. If it is not ordered after
+   * that unit, it may become Ready before the deletion.
+   */
   const losesPrerequisite = (plan: Plan): boolean =>
     containerDeletions.some(
       ({ origin, deleted }) => order.isAfterPruning(plan, origin) && isDeleted(deleted.object, plan) && findStrandedObject(plan, deleted),
@@ -54,7 +60,8 @@ export function findBlockedUnits(
     if (trigger && (isDeferred(trigger.object) || isCertainFailure(trigger.object) || decisions.has(trigger.parent))) {
       const reason = `${describeUnit(trigger.parent)} does not apply ${describeUnit(plan)} now`;
       const exists = trigger.object.live?.state !== "absent";
-      // A release rests with its suspended parent. A Kustomization would still apply the new revision of its folder.
+      // An existing HelmRelease does nothing while its parent is suspended. A Kustomization would still apply the new
+      // revision of its folder.
       const rests = exists && plan.unit.source.kind === "chart" && trigger.parent.decision?.cause === "suspended";
       return rests ? { action: "nothing", cause: "suspended", reason } : block(reason, exists);
     }
@@ -71,9 +78,9 @@ export function findBlockedUnits(
     return undefined;
   }
 
-  // A unit has more predecessors than any of them, so this order decides them first.
+  // A unit has more predecessors than each of its predecessors has, so this sort decides those first.
   const orderedPlans = plans.toSorted((a, b) => order.countPredecessors(a) - order.countPredecessors(b));
-  // The unit that deletes a dependency may come anywhere in it, so a first round finds out whether that unit starts.
+  // The unit that deletes a dependency may come anywhere in that order, so a first round finds out whether it starts.
   for (const countsDeletions of [false, true])
     for (const plan of orderedPlans) {
       const decision = plan.decision?.cause === "suspended" ? undefined : decide(plan, countsDeletions);

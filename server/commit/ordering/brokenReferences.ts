@@ -1,6 +1,7 @@
 /**
- * Resolves the references of a commit against what all its units leave. A reference is broken if it is new and its target is missing, or if
- * the commit takes the target away. Whatever cannot be seen counts as present.
+ * Resolves the references between objects against the state after all units of a commit have run. A reference is broken
+ * if it is new and its target is missing, or if the commit removes the target. A target that cannot be checked counts
+ * as present.
  */
 
 import { groupBy } from "../../../shared/fieldpath/collections.ts";
@@ -18,7 +19,10 @@ export interface ReferenceContext {
   listDeclared(kind: string): readonly Pick<Target, "name" | "namespace">[];
   /** Lists the files that may have a manifest of the target. */
   listFilesWith(target: Target): readonly string[];
-  /** Predicts the units outside the run whose files offer or need these targets. `unsureNames`: targets that yet others may offer. */
+  /**
+   * Predicts the units outside the run whose files provide a `missing` target or refer to a `lost` one. `unsureNames`
+   * are the missing targets that a unit which was not predicted may still provide.
+   */
   predictOthers(
     missing: readonly Target[],
     lost: readonly Target[],
@@ -30,7 +34,7 @@ export function hasOpenReferences(run: PredictedUnit): boolean {
   return run.links?.isOpen === true || listLinked([run]).some(({ links }) => links.formerOffers.length > 0);
 }
 
-/** Keeps of a finished unit only what the others may ask about. */
+/** Drops a finished unit's states and snapshots, which are not needed to resolve references. */
 export function toLinkedRun(run: PredictedUnit): PredictedUnit {
   return { ...run, objects: run.objects.map(({ states: _, snapshot: __, ...object }) => object) };
 }
@@ -90,7 +94,10 @@ function listsAll({ objects, gaps, leftOut }: PredictedUnit, kind: string): bool
   );
 }
 
-/** An operator names what it makes after its object, and puts it beside that. Flux and Argo CD deploy to any namespace. */
+/**
+ * Whether an operator may create the target for `object`. Operators usually name what they create after their object,
+ * and put it in the same namespace. Flux, Argo CD and Cluster* kinds can create it in any namespace.
+ */
 function mayBeNamedAfter({ name, namespace }: Target, object: ObjectKey): boolean {
   const isInReach = (object.namespace ?? namespace) === namespace || /^(?:Cluster.+|Helm.+|Application.*|Kustomization)$/.test(object.kind);
   return isOperated(object) && isInReach && name.includes(object.name);
@@ -117,7 +124,8 @@ function findBrokenReferences(linked: readonly Linked[], context: ReferenceConte
     if (reference.user === "flux" && !reference.isBuildInput) return false;
     return requesters.some(({ planned: { object }, links }) => {
       const isUser = object === user.planned.object || links.references.some((one) => one.isBuildInput && one.name === reference.name);
-      // The original of a replicated object says nothing about its own keys.
+      // An object that is the target itself, such as the source of a replicated Secret, cannot supply its own missing
+      // key.
       const isTarget = links.offers.some((offer) => getReferentId(offer) === getReferentId(reference));
       return !isUser && !isTarget && (links.requestedNames.includes(reference.name) || mayBeNamedAfter(reference, object));
     });
@@ -130,14 +138,15 @@ function findBrokenReferences(linked: readonly Linked[], context: ReferenceConte
     const ownOffers = allOffers.filter(({ run }) => run === user.run);
     const nearOffers = ownOffers.length > 0 ? ownOffers : allOffers.filter((other) => sharesCluster(user, other));
     if (nearOffers.some(({ offer }) => satisfies(offer, reference))) return undefined;
-    // A reference loses its hash when its generator goes, and so looks new.
+    // If a kustomize generator is removed, references to it lose their hash suffix and look new. Match without the
+    // hash.
     const formerOffers = lossesById.get(id) ?? lossesByWrittenId.get(id)?.filter(({ run }) => reference.isNew && run === user.run);
     const loss = formerOffers?.find((other) => sharesCluster(user, other) && satisfies(other.offer, reference));
     const liveOffer = reference.live === "absent" || loss ? undefined : reference.live;
     const offer: Offer | undefined = nearOffers[0]?.offer ?? liveOffer;
     if ((!loss && !reference.isNew) || (liveOffer && satisfies(liveOffer, reference))) return undefined;
     if (offer !== undefined && filler !== undefined) return undefined;
-    // It is only a guess that another unit deploys elsewhere.
+    // Another unit provides the target. That it deploys to a different cluster is only a guess, so report nothing.
     if (offer === undefined && allOffers.some(({ planned }) => !loss || planned.action === "create")) return undefined;
     const isSeen = loss !== undefined || offer !== undefined || reference.live === "absent";
     if ((!isSeen && reference.user !== "flux") || mayBeMade(user, reference)) return undefined;

@@ -47,7 +47,10 @@ export function createCommitPredictor(
   };
 }
 
-/** By itself, a live object with another path looks like that of another cluster. A parent that runs here and updates it shows otherwise. */
+/**
+ * Whether the commit points the unit at another folder. A live deployer object with a different path normally suggests
+ * another cluster, but not if a parent that runs in this cluster updates it.
+ */
 function isPointedAtOtherFolder(plan: Plan, order: UnitOrder): boolean {
   const hasOtherTarget = ({ gaps }: Plan): boolean => gaps.some(({ cause }) => cause === "other-target");
   const declaration = hasOtherTarget(plan) ? order.findDeclaration(plan) : undefined;
@@ -62,7 +65,7 @@ function findStoredInputs({ unit: { deployer, declaredAt, parent }, findings }: 
   if (deployer === undefined) return {};
   const writtenSpec = valueAt(deployer.value, "spec") ?? null;
   const listNamed = (name: string): readonly StoredObject[] => indexStoredObjects(runs).get(name) ?? [];
-  /** A written object may lack its namespace, so none is compared. One that several units apply is not known. */
+  /** Finds an object by kind and name, since the written one may lack its namespace. Undefined if several match. */
   function findOnly({ kind, name }: Pick<ObjectKey, "kind" | "name">, isCandidate = (_: StoredObject) => true): StoredObject | undefined {
     const candidates = listNamed(name).filter((one) => one.object.kind === kind && one.spec !== undefined && isCandidate(one));
     return candidates.length === 1 ? candidates[0] : undefined;
@@ -105,12 +108,12 @@ const indexStoredObjects = memoize((runs: readonly Plan[]) => {
   return groupBy(objects, ({ object }) => object.name);
 });
 
-/** A controller writes its object back without zero values, which is no reason to plan it again. */
+/** Compares specs without zero values, since a controller drops `false` and "" when it writes its object back. */
 export function isSameSpec(a: Value, b: Value): boolean {
   return equalValues(withoutZeroValues(a), withoutZeroValues(b));
 }
 
-/** Helm values and `enabled` are left as they are, since false counts there. */
+/** Drops `false` and "" from maps, except under `helm` and for `enabled`, where they differ from an absent value. */
 function withoutZeroValues(value: Value): Value {
   if (!isMap(value)) return value;
   const fields = [...value].filter(([key, child]) => key === "enabled" || (child !== false && child !== ""));

@@ -12,7 +12,7 @@ interface Deletion {
   readonly deleted: PlannedObject;
 }
 
-/** A Namespace or CRD takes its objects along, and no run can create them again. */
+/** Lists the deleted Namespaces and CRDs. Their objects are deleted with them, and cannot be created again. */
 export function listContainerDeletions(runs: readonly Plan[]): readonly Deletion[] {
   const isContainer = ({ object: { kind } }: PlannedObject): boolean => kind === "Namespace" || kind === "CustomResourceDefinition";
   const isRecreated = ({ object: { kind, name } }: PlannedObject): boolean =>
@@ -42,7 +42,7 @@ export function reportDeletedPrerequisites(
   return runs.map((run) => {
     const objects = [...run.objects];
     for (const { origin, deleted } of deletions) {
-      // A verdict covers what its own unit deletes.
+      // A unit with a sync verdict, as in Argo CD, already accounts for its own deletions in that verdict.
       if ((run === origin && run.decision?.verdict !== undefined) || !order.sharesCluster(run, origin)) continue;
       const user = findStrandedObject({ ...run, objects }, deleted);
       if (user === undefined) continue;

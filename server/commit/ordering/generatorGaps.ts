@@ -1,8 +1,8 @@
 import type { PredictedUnit } from "../../unit/types/public.ts";
 
-/** Drops the gap about the objects of deleted generators, if the plans of those generators have listed them. */
+/** Drops the gap "the objects of a deleted generator are unknown" if the generator's own plan lists those objects. */
 export function withoutAnsweredGaps(plans: readonly PredictedUnit[]): readonly PredictedUnit[] {
-  // Saved files may hold only some of them, so the generator's own count must be reached.
+  // Saved live objects may include only some generated objects, so require as many as the generator's status counts.
   const isListed = ({ name, managedCount }: { readonly name: string; readonly managedCount: number }): boolean =>
     plans.some(({ unit, gaps, objects }) => {
       if (unit.name !== name || unit.deployer !== undefined || gaps.length > 0) return false;

@@ -1,8 +1,8 @@
 /**
- * A unit's spec and its files reach its controller separately, so it may first deploy the new one of them with the old other, and delete
- * what that mix lacks. Only the data that this loses is reported, since the next run restores the rest.
- *
- * Every controller can get the files first. Only Flux can get the spec first: Argo CD resolves the revision again when a source changes.
+ * Predicts the data loss from a race. A unit's spec and its files reach the controller separately, so it may first
+ * deploy the new files with the old spec, or the new spec with the old files, and prune what that mix lacks. Only data
+ * loss is reported, since the next run restores everything else. Every controller can get the files first, but only
+ * Flux can get the spec first: Argo CD resolves the revision again when a source changes.
  */
 
 import { type Value, valueAt } from "../../../shared/fieldpath/value.ts";
@@ -51,7 +51,8 @@ export async function addLossesOfMixedStates(run: PredictedUnit, commit: CommitR
   if (unit === undefined) return run;
   const specFirst = mayGetSpecFirst(unit) ? await runWithOldFiles(unit, commit) : run;
   const specFirstLosses = listFurtherLosses(specFirst, run, commit);
-  // A parent applies a release before its source. That mix is then predicted only to see whether it is safe to advise.
+  // If one parent updates both a release and its source, it applies the release first. Files-first is then predicted
+  // only to see whether that order is safe to advise.
   const mayGetFilesFirst = unit.isInRepository || unit.sourceUpdater !== unit.parent;
   const filesFirst = mayGetFilesFirst || specFirstLosses.size > 0 ? await runWithOldSpec(unit, commit) : run;
   const filesFirstLosses = listFurtherLosses(filesFirst, run, commit);
@@ -65,7 +66,9 @@ export async function addLossesOfMixedStates(run: PredictedUnit, commit: CommitR
   return specFirst === undefined ? noteUnknownFiles(run) : addLosses(run, specFirstLosses, oldFiles, advice, commit);
 }
 
-/** Undefined also if the unit's files cannot change apart from its spec. */
+/**
+ * Undefined if the unit's spec and values are unchanged, or if its files are a remote chart whose source is unchanged.
+ */
 function findChangedUnit(run: PredictedUnit, { order }: CommitRuns): ChangedUnit | undefined {
   const { deployer: controller, source: files } = run.unit;
   const [spec, liveSpec] = [valueAt(controller?.value, "spec"), run.deployment?.liveSpec];
@@ -85,7 +88,10 @@ function findChangedUnit(run: PredictedUnit, { order }: CommitRuns): ChangedUnit
   return { run, controller, liveSpec, keepsSpec, values, source, parent, sourceUpdater, isInRepository };
 }
 
-/** The source from which the parent has read the new spec has the new files too. */
+/**
+ * Whether the new spec can arrive before the new files. Normally it cannot if the unit shares its parent's source,
+ * since the revision with the new spec has the new files too.
+ */
 function mayGetSpecFirst({ run, controller, liveSpec, source, parent, sourceUpdater }: ChangedUnit): boolean {
   if (source === undefined || run.decision?.cause === "suspended") return false;
   if (sourceUpdater !== undefined || findInputHandling(controller)?.mayKeepPackagedChart(controller, liveSpec)) return true;
@@ -98,7 +104,7 @@ async function runWithOldSpec({ run, liveSpec, values }: ChangedUnit, commit: Co
   return runUnit(await commit.predictAgain(run, { isProbe: true, spec: liveSpec, ...(liveInputs.length > 0 && { liveInputs }) }));
 }
 
-/** Undefined if the old files are not at hand. */
+/** Runs the unit with its new spec and its old files. Undefined if the old files are not available. */
 async function runWithOldFiles({ run, controller, source, sourceUpdater }: ChangedUnit, commit: CommitRuns): Promise<Plan | undefined> {
   const liveSources = await commit.fetchLiveObjects(run.unit, source ? [source] : []);
   const sourceCommit = await commit.findFormerCommit(run, findInputHandling(controller)?.readArtifactCommit(liveSources[0]));
@@ -113,7 +119,7 @@ function listFurtherLosses(mix: Plan | undefined, run: Plan, { order }: CommitRu
   // A manual sync is started by a person, who sees the new spec.
   if (mix === undefined || mix === run || mix.decision?.isManual) return new Map();
   const objectsById = new Map(run.objects.map((object) => [getObjectIdInPlan(run, object), object]));
-  // The order of the two units has decided on such an object.
+  // For an object that moves to another unit, `resolveMovedObjects` has already decided whether it is lost.
   const isHandedOver = ({ object }: PlannedObject): boolean =>
     order.listEntries(getObjectId(object), run).some(({ planned }) => planned.handover?.role === "arrives");
   const losses = listLosses(mix).filter((loss) => {
@@ -176,7 +182,7 @@ function addLosses(run: PredictedUnit, losses: Losses, reason: string, advice: s
   });
   for (const loss of unplanned.values()) objects.push(markLost({ ...loss, ...declaredAt, findings: [] }, loss));
   if (run.decision?.verdict !== "no-sync") return { ...run, objects };
-  // Like the objects' actions, the verdict is that of the worse order.
+  // The verdict assumes the worse order of the race, as the objects' actions do.
   return {
     ...run,
     objects,

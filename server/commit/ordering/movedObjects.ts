@@ -1,4 +1,6 @@
-/** Decides what happens to an object that one unit no longer has and another now applies. The order of the two decides. */
+/**
+ * Decides what happens to an object that moves from one unit to another, which depends on the order in which they run.
+ */
 
 import { formatObjectKey } from "../../../shared/ownership/words.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";
@@ -18,7 +20,10 @@ function listArrivals(key: ObjectKey, origin: Plan, order: UnitOrder): ReturnTyp
   return order.listEntries(getObjectId(key), origin).filter(({ unit, planned }) => unit !== origin && planned.live?.state === "live");
 }
 
-/** The objects that a unit with a verdict leaves behind, and that stop counting against it once another unit has synced them. */
+/**
+ * Lists the objects that a unit with a sync verdict no longer has and does not prune, and that another unit syncs.
+ * After that sync they no longer keep the first unit OutOfSync.
+ */
 export function listAdoptedObjects(origin: Plan, order: UnitOrder): readonly ObjectKey[] {
   if (origin.decision?.verdict === undefined) return [];
   const isAdopted = (key: ObjectKey): boolean =>
@@ -60,14 +65,17 @@ export function resolveMovedObjects(plans: readonly PredictedUnit[], order: Unit
   }));
 }
 
-/** The old unit may delete the object just after this one has applied it, and then it is missing. */
+/** Weakens the verdict "syncs", since the old unit may prune a moved object just after this unit has applied it. */
 function doubtSettling(plan: PredictedUnit): PredictedUnit {
   if (plan.decision?.verdict !== "syncs") return plan;
   const reason = "another unit may delete an object that this one takes over";
   return { ...plan, decision: { ...plan.decision, verdict: "may-stay-out-of-sync", reason } };
 }
 
-/** A Namespace or CRD takes a while to go. A deployer that applies it meanwhile waits for it to become ready, and times out. */
+/**
+ * Returns a gap for a Namespace or CRD that is deleted and created again. It stays Terminating for a while, and a
+ * deployer that applies it meanwhile times out waiting for it to become ready.
+ */
 function findTerminationGap(plan: Plan, arrival: PlannedObject | undefined): Gap | undefined {
   if (arrival?.action !== "replace" || !["Namespace", "CustomResourceDefinition"].includes(arrival.object.kind)) return undefined;
   const { object, file, range } = arrival;

@@ -17,7 +17,7 @@ export async function markUnpackagedEdits(
   getSettings: (file: string) => RuleSettings,
 ): Promise<PredictedUnit> {
   const withLiveSpec = unit.decision?.reusesChart ? await predictWithLiveSpec(unit, { isProbe: true }) : undefined;
-  // A missing object may as well have been deleted by hand.
+  // Ignore creations: an object may be missing because someone deleted it by hand, and not because the chart added it.
   const edits = (withLiveSpec ? runUnit(withLiveSpec).objects : []).filter(
     ({ fate, action }) => fate?.cause === "unreleased" && action !== "create",
   );
@@ -33,7 +33,7 @@ export async function markUnpackagedEdits(
   const reason = `${name} is upgraded with the templates of its last release, which differ from these`;
   const editedIds = new Set(edits.map(({ object }) => getObjectId(object)));
   const objects = unit.objects.map((object) =>
-    // A deletion stays, since the values alone may cause it.
+    // Keep a predicted deletion or replacement, since the new values alone may cause it.
     editedIds.has(getObjectId(object.object)) && object.action !== "delete" && object.action !== "replace"
       ? markUnknown(object, { when: "unknown", cause: "unpackaged" }, reason, nextStep)
       : object,

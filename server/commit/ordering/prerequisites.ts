@@ -20,10 +20,13 @@ import type { Plan, PlannedObject, PredictedUnit, RuleSettings } from "../../uni
 import { describeUnit, getUnitOrdering, type UnitOrder } from "./unitOrder.ts";
 
 export interface Prerequisite {
-  /** The CRD; undefined for a Namespace. */
+  /** The CRD; undefined for a Namespace or a pod policy. */
   readonly crd: Value | undefined;
   readonly name: string;
-  /** Set instead for a policy that restricts pods. Their controllers try again until it admits them, so its timing does not count. */
+  /**
+   * Set for a policy that restricts pods, such as a ResourceQuota. Its timing does not matter, since workload
+   * controllers retry until their pods are admitted.
+   */
   readonly podPolicy?: PodPolicyChange;
   /** Whether the cluster is known to lack it. */
   readonly isNew: boolean;
@@ -83,7 +86,8 @@ export function listNeeds(plan: Plan, prerequisites: readonly ProvidedPrerequisi
   const getTiming = ({ provider, servesOwnUnit }: ProvidedPrerequisite): Timing => {
     if (provider === plan) return servesOwnUnit ? "before" : "after";
     if (order.isAfter(plan, provider)) return "before";
-    // An independent unit may apply the provider's object in an earlier wave, and try again.
+    // An Argo CD Application may create the provider's own object in an earlier sync wave and retry, so that is only a
+    // race.
     return order.isAfter(provider, plan) && !getUnitOrdering(plan.unit)?.isIndependent ? "after" : "racing";
   };
   const sharesCluster = memoize((provider: Plan) => order.sharesCluster(plan, provider));
@@ -106,7 +110,7 @@ function createNeedTest({ crd, name, podPolicy }: Prerequisite): Need["isNeededB
     live !== undefined && kinds.some(({ apiVersion, kind }) => object.apiVersion === apiVersion && object.kind === kind);
 }
 
-/** What the unit must be planned with again; undefined if that would change nothing. */
+/** Collects the CRDs, Namespaces and pod policies with which to predict the unit again; undefined if none matters. */
 export function collectEarlierResults(plan: Plan, needs: readonly Need[]): CommitView | undefined {
   const earlier = needs.filter(({ timing }) => timing !== "after");
   const crds = earlier.flatMap(({ crd, isNew, provider }) => (crd === undefined ? [] : { crd, isNew, isOwn: provider === plan }));

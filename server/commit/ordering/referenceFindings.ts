@@ -63,7 +63,8 @@ export function findNearestTarget(
   if (loss && successor?.kind === kind && (successor.namespace ?? namespace) === namespace)
     return toName(toWrittenName(loss.run, successor).name);
   const declared = user === "flux" && !loss ? listDeclared(kind) : [];
-  // The namespace of such an object is set by what applies it.
+  // The repository declares the target, but no planned unit has it. The unit that applies it may set its namespace, so
+  // suggest no other name.
   if (
     declared.some((one) => one.name === name && (one.namespace ?? namespace) === namespace) &&
     !candidates.some((one) => one.offer.name === name)
@@ -75,7 +76,9 @@ export function findNearestTarget(
   return namesake ?? toName(findMostSimilarName(name, names));
 }
 
-/** kustomize adds a generator's hash to a reference by itself. */
+/**
+ * Removes a kustomize generator's hash suffix from a name. References are written without it, and kustomize adds it.
+ */
 export function toWrittenName<T extends Name>({ unit }: PredictedUnit, target: T): T {
   return unit.source.kind === "chart" ? target : { ...target, name: target.name.replace(/-[2456789bcdfghkmt]{10}$/, "") };
 }
@@ -103,7 +106,7 @@ export function wordBrokenReferences(broken: readonly BrokenReference[]): Readon
     const alternative = filler ? "set creationPolicy: Owner" : `correct the ${reference.user === "pod" ? "name" : "reference"}`;
     const remedy = loss ? "Keep it, or remove the reference" : `Add it, or ${alternative}`;
     const site = owner === loss ? loss.offer.site : getSite(group[0]);
-    // It is the Kustomization or HelmRelease itself that waits. Its parent applies it all the same.
+    // For a Flux reference, name the Kustomization or HelmRelease that waits. The parent that applies it does not fail.
     const unitName = owner === user && reference.user === "flux" ? user.planned.object.name : owner.run.unit.name;
     const finding = createFindingAt(site, brokenReference, owner.planned.object, {
       verdict: "note",

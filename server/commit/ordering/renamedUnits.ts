@@ -13,7 +13,8 @@ export function markRenamedUnits(plans: readonly PredictedUnit[]): readonly Pred
   if (adoptingPlans.length === 0) return plans;
   const formerNames = new Set(adoptingPlans.flatMap(({ objects }) => objects.filter(isAdopted).map(({ sharedWith }) => sharedWith)));
   const newNames = new Set(adoptingPlans.map(describeUnit));
-  // The deletion is reported at the object that takes its place, which may also take the place of others.
+  // A deletion is reported on its successor. If that also succeeds an object that was not renamed, it keeps its
+  // finding.
   const blamedNames = new Set(
     deletions.flatMap(({ object, removal }) => (removal?.successor && !formerNames.has(getName(object)) ? getName(removal.successor) : [])),
   );

@@ -1,4 +1,7 @@
-/** Argo CD removes empty values from a child Application when it syncs that. Its parent is therefore Synced for as long as the child rests. */
+/**
+ * Gives a parent Application its alternative verdict if none of the listed children syncs. Argo CD removes empty values
+ * from a child Application only when it syncs that child, so until then the parent stays Synced.
+ */
 import type { UnitDecision } from "../../repository/deployers/public.ts";
 import type { PredictedUnit } from "../../unit/types/public.ts";
 

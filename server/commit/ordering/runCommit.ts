@@ -18,7 +18,10 @@ import { predictUnappliedRelease } from "./unappliedReleases.ts";
 import { addUninstalledObjects } from "./uninstalledObjects.ts";
 import { createUnitOrder } from "./unitOrder.ts";
 
-/** Returns the units' runs, in the order of `units`. `unorderedRuns` may apply their objects. `concurrency` limits how many are predicted at once. */
+/**
+ * Returns the units' runs, in the order of `units`. `unorderedRuns` may apply the deployer objects of `units`.
+ * `concurrency` limits how many units are predicted at once.
+ */
 export async function runCommit(
   units: readonly CommitUnit[],
   unorderedRuns: readonly Plan[],
@@ -55,7 +58,8 @@ export async function runCommit(
   }
   let runs = runInOrder(written);
 
-  // Two things show only in these runs, and change the predictions that they rest on.
+  // The ordered runs reveal two cases that change a prediction: a release whose parent does not apply it now, and a
+  // failure that another unit's deletion may prevent.
   let order = createUnitOrder(runs);
   const effective = await mapUnits(runs, async (run, index) => {
     const unapplied = await predictUnappliedRelease(run, order, predictWithLiveSpec);

@@ -30,7 +30,7 @@ export function markTransientFailures(predictions: readonly PredictedUnit[], run
   return marked.some((prediction, index) => prediction !== predictions[index]) ? marked : undefined;
 }
 
-/** Whether the sync gets past the object is not known, so the unit has no verdict. */
+/** Removes the decision that the sync stops at a failing object, since it is no longer known whether that fails. */
 function withoutStop({ decision: _, ...unit }: PredictedUnit): PredictedUnit {
   return {
     ...unit,

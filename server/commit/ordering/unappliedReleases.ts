@@ -1,6 +1,6 @@
 /**
- * A release whose own object is not applied now still follows its chart. If the commit changes that chart, the release is upgraded or
- * reinstalled with the spec that the cluster has.
+ * A HelmRelease whose parent does not apply it now still follows its chart. If the commit changes that chart, the
+ * release is upgraded or reinstalled with its live spec.
  */
 
 import { isCertainFailure, isDeferred, willUnitFail } from "../../unit/plan/public.ts";

@@ -3,7 +3,7 @@ import { getObjectId } from "../../repository/deployers/public.ts";
 import type { PlannedObject, PredictedUnit } from "../../unit/types/public.ts";
 import { getControllerId } from "./unitOrder.ts";
 
-/** Adds the deletions to the plan that changes the release's own object. That object has the finding. */
+/** Adds the deletions to the plan that updates the HelmRelease. They get no finding, since the HelmRelease has it. */
 export function addUninstalledObjects(plans: readonly PredictedUnit[]): readonly PredictedUnit[] {
   const reinstalledIds = new Set(plans.filter(({ decision }) => decision?.uninstall).map(getControllerId));
   const listDeletions = ({ object, action, fate, uninstalledKeys = [], file, range }: PlannedObject): readonly PlannedObject[] => {

@@ -73,7 +73,7 @@ export function createUnitOrder(plans: readonly Plan[]): UnitOrder {
     const { unit } = [...collectReachable([plan], (child) => [findDeclaration(child)?.parent ?? []].flat())].at(-1) ?? plan;
     return path.dirname((listUnitAndAncestors(unit).at(-1) ?? unit).declaredAt.file);
   });
-  // A bootstrap object lies one folder below the other objects of its cluster.
+  // Nested root folders count as one cluster: a bootstrap object, as in flux-system/, lies one folder below the others.
   const haveSameRoot = (a: Plan, b: Plan): boolean =>
     isWithin(getRootFolder(a), getRootFolder(b)) || isWithin(getRootFolder(b), getRootFolder(a));
 
@@ -97,7 +97,8 @@ export function createUnitOrder(plans: readonly Plan[]): UnitOrder {
   const findTrigger = memoize((plan: Plan): ReturnType<UnitOrder["findTrigger"]> => {
     const { parent, object } = findDeclaration(plan) ?? {};
     if (parent === undefined || object === undefined) return undefined;
-    // A Kustomization or Application that exists follows its source by itself. A release changes only with its own object.
+    // An existing Kustomization or Application reconciles new files without its parent. A HelmRelease waits for its
+    // parent to update its spec.
     const isChanged = object.live?.state === "absent" || (isRelease(plan) && ["update", "fail"].includes(object.action));
     return isChanged ? { parent, object } : undefined;
   });
@@ -112,7 +113,7 @@ export function createUnitOrder(plans: readonly Plan[]): UnitOrder {
     findTrigger,
     isAfter,
     isCertainlyAfter(plan, other) {
-      // A unit may act on the commit before its parent has updated its spec.
+      // Ignore the dependencies of a unit whose spec the commit updates: it may act before its parent has applied that.
       const listBinding = (step: Plan): readonly Plan[] =>
         findDeclaration(step)?.object.action === "update"
           ? []
@@ -136,7 +137,7 @@ const indexEntries = memoize((plans: readonly Plan[]) =>
   ),
 );
 
-/** A chart's object may lack the namespace that an inventory names. */
+/** Returns an object's ID as an inventory has it. A chart's object without a namespace gets that of its release. */
 export function getObjectIdInPlan({ unit: { source } }: Plan, planned: PlannedObject): ObjectId {
   const namespace = planned.object.namespace ?? (source.kind === "chart" ? source.release.namespace : undefined);
   return getObjectId(getStoredKey({ ...planned, object: { ...planned.object, namespace } }));

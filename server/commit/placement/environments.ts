@@ -42,7 +42,7 @@ export function createEnvironmentNamer(workspace: Workspace): (unit: ApplyUnit) 
   return (unit) => {
     if (unit.deployer === undefined) return undefined;
     const { name, server } = findDestination(unit.deployer.value) ?? {};
-    // An address may hold credentials.
+    // Show only the host, since the server's URL may hold credentials.
     const destination = name || (server && URL.canParse(server) ? new URL(server).host : undefined);
     if (destination && !destination.includes("{")) return destination;
     hasSeveralClusters ??= detectSeveralClusters();

@@ -6,7 +6,10 @@ import { listUnitAndAncestors, type Workspace } from "../../repository/catalog/p
 import { type ApplyUnit, getRepositoryRelativeName } from "../../repository/deployers/public.ts";
 import { createEnvironmentNamer } from "./environments.ts";
 
-/** Returns a function that names a unit's environment for a report. Where a namesake has the same, it adds what declares the unit. */
+/**
+ * Returns a function that names a unit's environment for a report. If another unit has the same name and environment,
+ * it adds the file or generator that declares the unit.
+ */
 export function createEnvironmentLabeler(workspace: Workspace): (unit: ApplyUnit) => string | undefined {
   const nameEnvironment = createEnvironmentNamer(workspace);
   const nameFile = ({ declaredAt }: ApplyUnit): string =>

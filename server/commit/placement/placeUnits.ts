@@ -1,7 +1,8 @@
 /**
- * The target stage for whole units: decides which of a repository's units this cluster runs, and sets the others aside. A unit's own session
- * has judged its deployer object (`analysis/placements.ts`); this adds what only other units show. They are planned on demand, so the result
- * does not depend on which units are in the run. Without evidence a unit is checked.
+ * The "place" stage: decides which of a repository's units this cluster runs, and sets the others aside. A unit's own
+ * session has judged its deployer object (`unit/analysis/placements.ts`), and this adds the evidence from other units.
+ * Those are planned on demand, so the result does not depend on which units are in the run. Without evidence, a unit is
+ * checked.
  */
 
 import path from "node:path";
@@ -82,7 +83,8 @@ export function createUnitPlacer(planner: Planner, selections: readonly UnitSele
     const { file } = unit.declaredAt;
     // A piped helmfile has the user's edits embedded, and would lose against its own committed version on disk.
     if (unit.declaration?.isManifest === false && !path.isAbsolute(file)) return true;
-    // An object that several clusters' overlays build names none of their units.
+    // If the overlays of several clusters build the declaring file, naming that file does not choose one of their
+    // units.
     if (unit.declaration === undefined || catalog.findUnitsUsing(file).length > 1) return false;
     const declaringInput = listSelectionsOf(file)[0]?.inputs.find((input) => getInputPath(input) === file);
     const holdsRival = rivals.some(({ declaredAt }) => path.dirname(declaredAt.file) === path.dirname(file));
@@ -102,7 +104,10 @@ export function createUnitPlacer(planner: Planner, selections: readonly UnitSele
     return deployer === undefined ? [] : catalog.findDeployedUnitsNamed(deployer.name).filter(isNamesake);
   }
 
-  /** A new unit has no live object to prove its destination, but one that is proven for other units is proven for it too. */
+  /**
+   * Whether the live objects of some unit prove that this destination is the current cluster. That then also holds for
+   * a new unit, which has no live object yet.
+   */
   function isDestinationProven(destinationId: string): Promise<boolean> {
     return getOrCompute(proofsByDestination, destinationId, async () => {
       const units = catalog.listDeployedUnits().filter((unit) => getDestinationId(unit) === destinationId);
@@ -181,7 +186,10 @@ export function createUnitPlacer(planner: Planner, selections: readonly UnitSele
     return undefined;
   }
 
-  /** A deployer object that is added beside its rival competes with it in this cluster. Only a named base shows that one is not new. */
+  /**
+   * Whether the unit may be new and in the same folder as its rival, so that both are for this cluster. Without a base
+   * revision, even a committed unit may be new.
+   */
   async function mayBeAddedBeside(unit: ApplyUnit, rival: ApplyUnit, isRivalChosen: boolean): Promise<boolean> {
     if (unit.deployer === undefined || path.dirname(unit.declaredAt.file) !== path.dirname(rival.declaredAt.file)) return false;
     const isOtherObject = rival.deployer !== undefined && rival.deployer.name !== unit.deployer.name;
@@ -205,7 +213,10 @@ export function createUnitPlacer(planner: Planner, selections: readonly UnitSele
     return false;
   }
 
-  /** A unit that the cluster lacks is a first install, unless its namespace is missing too or the base had it, and a variant fits here. */
+  /**
+   * Decides whether a unit that the cluster lacks is for another cluster rather than a first install. It is if its
+   * namespace is missing too or the base already had it, and a variant of it fits this cluster.
+   */
   async function judgeAbsentUnit(outline: UnitOutline, isChosen: (unit: ApplyUnit) => boolean): Promise<OtherCluster | undefined> {
     const { unit, objects, errorCodes } = outline;
     const lacksNamespace = errorCodes.has(namespaceMissing.code);
@@ -243,7 +254,9 @@ export function createUnitPlacer(planner: Planner, selections: readonly UnitSele
   };
 }
 
-/** Without a unit that names a destination, none can be proven, so no child needs to be planned for that. */
+/**
+ * If no unit names a destination cluster, the search for a hub can be skipped, and with it the planning of children.
+ */
 const hasAnyDestination = memoize((units: readonly ApplyUnit[]) => units.some((unit) => getDestinationId(unit) !== undefined));
 
 const indexByInputFile = memoize((selections: readonly UnitSelection[]) =>

@@ -9,7 +9,7 @@ import type { UnitSelection } from "../selection/selectUnits.ts";
 
 /** Each rival is planned, so only those with the most objects in common are compared. */
 const maxRivals = 10;
-/** A file or an object's name that more units share, such as a common component, tells nothing about environments. */
+/** A file or object name that more units than this share, such as a common component, does not indicate a rival. */
 const maxUnitsPerObject = 100;
 
 /** Returns a function that lists a unit's rivals: they use the files of its objects, declare objects of those names, or track them. */
@@ -35,5 +35,5 @@ export function createRivalFinder(
   };
 }
 
-/** Parsing every input again would double the time. */
+/** Finds object names by a text search, since parsing every input again would double the time. */
 const listObjectNames = memoize(({ text }: { readonly text: string }) => searchObjectNames(text, /^kind:[ \t]*["']?(\w+)/m));

@@ -15,7 +15,7 @@ import type { UnitSelection } from "../selection/selectUnits.ts";
 export type FormerTexts = ReadonlyMap<string, string | undefined>;
 
 export interface EvidenceReading extends UnitEvidence {
-  /** The same with the files as they were before the change. */
+  /** Reads the same evidence with the files as they were before the change. */
   readBeforeChange(): Promise<UnitEvidence>;
 }
 

@@ -1,4 +1,4 @@
-/** The little that is kept of each plan to decide which cluster its unit is for. */
+/** The part of a plan that is kept to decide which cluster its unit is for. */
 
 import type { ApplyUnit, Placement } from "../../repository/deployers/public.ts";
 import { listFindings, runUnit, toPlan } from "../../unit/plan/public.ts";
@@ -31,7 +31,10 @@ export function outlineUnit({ plan, childUnits }: PlannedSelection): UnitOutline
   };
 }
 
-/** Whether the cluster has one of the unit's objects. Environments share cluster-wide ones, so the usual kinds of those do not count. */
+/**
+ * Whether the cluster has one of the unit's objects. Common cluster-scoped kinds, such as CRDs and ClusterRoles, do not
+ * count, since environments share them.
+ */
 export function hasOwnLiveObject({ objects }: UnitOutline): boolean {
   return objects.some(({ object, isLive }) => isLive && !/^Cluster|Class$|^CustomResourceDefinition$/.test(object.kind));
 }

@@ -1,4 +1,4 @@
-/** Answers what running a commit asks of the cluster and the repository. */
+/** Implements `CommitContext`: the reads of the cluster and the repository that `runCommit` needs. */
 import { valueAt } from "../../../shared/fieldpath/value.ts";
 import { readObjectKey } from "../../../shared/manifest/objectKey.ts";
 import { getUpToDateLiveObject } from "../../../shared/ownership/snapshot.ts";
@@ -34,7 +34,7 @@ export function createCommitContext(
     fetchLiveSpec: async ({ deployment, unit: { deployer, declaredAt } }) =>
       deployment?.liveSpec ?? valueAt(deployer && (await findLiveController(getSession(), deployer, declaredAt.file)), "spec"),
     async isMissing(file, { apiVersion, kind, namespace = "", name }) {
-      // The commit may add it through a unit that is not part of this run.
+      // If the repository has the object, a unit outside this run may create it.
       if ((await files.index.getRepository(file)).findObjects(kind, name).length > 0) return false;
       const resource = { apiVersion, kind, plural: `${kind.toLowerCase()}s`, usualNamespace: namespace };
       const keys = (await getSession().listLiveObjects(file, resource)).map(readObjectKey).filter((key) => key.namespace === namespace);

@@ -8,13 +8,13 @@ import type { PlanningSession } from "../../unit/types/public.ts";
 export async function findLiveController(session: PlanningSession, controller: DeployerObject, file: string): Promise<Value | undefined> {
   const { apiVersion, kind, namespace, name } = getControllerKey(controller) ?? {};
   if (apiVersion === undefined || kind === undefined || namespace === undefined) return undefined;
-  // The deployer decides by its status, which only whole objects have.
+  // Request whole objects, because the deployer's decision depends on their status.
   const resource = { apiVersion, kind, plural: `${kind.toLowerCase()}s`, usualNamespace: namespace, isWhole: true } as const;
   const objects = await session.listLiveObjects(file, resource);
   return objects.find((object) => stringAt(object, "metadata", "name") === name && stringAt(object, "metadata", "namespace") === namespace);
 }
 
-/** The same with a session for this one call, which it disposes of. */
+/** Like `findLiveController`, but disposes of the session afterwards. */
 export function fetchLiveController(session: PlanningSession, controller: DeployerObject, file: string): Promise<Value | undefined> {
   return findLiveController(session, controller, file).finally(() => session.dispose());
 }

@@ -42,7 +42,7 @@ import { planGeneratorDeletions } from "./planGenerators.ts";
 import { type Planner, planSelectedUnit } from "./planSelection.ts";
 import { createReferenceContext } from "./referenceContext.ts";
 
-/** The view of a unit that is predicted only for what it offers and needs. */
+/** The view for a unit outside the run, which is predicted only to resolve references to and from its objects. */
 const otherUnitView: CommitView = { isProbe: true };
 
 export function createOwnershipService(workspace: Workspace, serviceOptions: ServiceOptions): OwnershipService {
@@ -76,7 +76,7 @@ export function createOwnershipService(workspace: Workspace, serviceOptions: Ser
 
   const getSession = (): PlanningSession => (generatorSession ??= planner.openSession(undefined));
 
-  /** Renders and predicts a unit again, for what the rest of the commit does. */
+  /** Renders and predicts a unit again, taking into account what the other units of the commit do. */
   async function predictInCommit(selection: UnitSelection, commit: CommitView, { onDryRun, ...planOptions }: PlanOptions) {
     const { deployer } = selection.unit;
     const unit = deployer ? { ...selection.unit, deployer: { ...deployer, commit } } : selection.unit;
@@ -111,7 +111,7 @@ export function createOwnershipService(workspace: Workspace, serviceOptions: Ser
 
   return {
     async findUnits(namedInputs, { only, whole = false, base, shard } = {}) {
-      // The editor keeps both indexes for the next edit, so it always reads them.
+      // Only the command line (`flags`) stops early. The editor keeps both indexes for the next edit, so it reads them.
       if (flags && base?.keepsUnaffected === false && only === undefined && (await isOutOfReach(planner, base.revision, namedInputs)))
         return [];
       if (base !== undefined) formerTexts = readFormerTexts(base.revision);
@@ -159,7 +159,10 @@ export function createOwnershipService(workspace: Workspace, serviceOptions: Ser
         const finished = (await baseComparison?.completePlan(plan, hasStates)) ?? plan;
         yield hasOnlyEmptyInputs ? withEmptyInputGap(finished) : finished;
       }
-      /** A unit that only gives context needs no details. The details that one unit is asked for are not worth keeping. */
+      /**
+       * Predicts a unit, through the cache if there is one. Units that are not reported get no details. The unit of
+       * `onlyUnitId` bypasses the cache, since its details are not worth keeping.
+       */
       function predict<Result extends { readonly plan: PredictedUnit }>(
         unit: ApplyUnit,
         view: CommitView,
@@ -172,7 +175,7 @@ export function createOwnershipService(workspace: Workspace, serviceOptions: Ser
         }
         const isPlanned = view !== otherUnitView;
         const links = findClusterView === undefined || affectedIds?.has(id) ? "affected" : "unaffected";
-        // The plan of what a generator deletes is made with that of its parent.
+        // The plan of a generator's deletions (ID "…@parent") is made while its parent is predicted.
         if (isPlanned && (onlyUnitId === id || onlyUnitId?.endsWith(`@${id}`))) return predictWith({ ...planOptions, links });
         const hasDetails = isReported(id) && onlyUnitId === undefined && isPlanned;
         const options: PlanOptions = { ...(hasDetails ? planOptions : signal && { signal }), links };
@@ -253,7 +256,10 @@ async function addSelections(tree: UnitTree, selections: readonly UnitSelection[
     tree.selections.set(selection.unit.id, { ...selection, isWhole: whole || selection.isWhole });
 }
 
-/** Builds a changed unit and its parent while the base is indexed. Its own children and findings will need its fields traced. */
+/**
+ * Starts building a changed child unit and its parent while the base is being indexed. Fields are traced, since the
+ * unit's children and findings will need that.
+ */
 function prefetchChangedUnit(head: UnitTree, selections: readonly UnitSelection[], changedFiles: ReadonlySet<string>): void {
   const child = selections.find(({ unit, inputs }) => unit.parent && inputs.some(({ path: file = "" }) => changedFiles.has(file)))?.unit;
   if (child?.source.kind === "kustomization") head.render(child, { trace: "fields" }).catch(() => undefined);

@@ -69,7 +69,7 @@ export async function planSelectedUnit(planner: Planner, selection: UnitSelectio
 /** Finding a release's deletions takes one LIST per kind, so the requests are sent while Helm runs. Returns a function that stops them. */
 function startHelmReleasePrefetch(planner: Planner, { unit, isWhole }: UnitSelection, { readReleases }: PlanOptions): () => void {
   const controller = new AbortController();
-  // The real search repeats a request that fails here, and reports it.
+  // Ignore errors: the later search for the release's objects repeats a failed request, and reports it.
   if (isWhole && getToolProfile(unit).charts.isStandaloneRelease && unit.source.kind === "chart" && readReleases === undefined)
     planner.prefetchRelease(unit, unit.source.release.name, controller.signal).catch(() => undefined);
   return () => controller.abort();
@@ -112,7 +112,7 @@ async function renderAndPlan(planner: Planner, selection: UnitSelection, options
     const planRenderedUnit = (unitToPlan: RenderedUnit, planOptions: PlanOptions): Promise<PredictedUnit> =>
       planAfterClusterReads(session, unit, [...uris, session.openRenderedUnit(unitToPlan, needsRenderedCheck)], planOptions, releaseReads);
     if (needsFieldTracing) return planRenderedUnit(renderedUnit, options);
-    // Dry runs and trials are costly, so they wait for the plan that is kept.
+    // Dry runs and trials of resolutions are costly, so they are left out of this first plan, which may be discarded.
     const { onDryRun, resolutions, ...firstOptions } = options;
     const untracedPlan = await planRenderedUnit(renderedUnit, firstOptions);
     // Tracing each field to its source takes extra kustomize or Helm runs, so do it only if there are findings to locate.
@@ -144,8 +144,8 @@ async function renderAndPlan(planner: Planner, selection: UnitSelection, options
 }
 
 /**
- * Creates the test of whether a finding about a whole object is already at that object's `kind`, where tracing would put it too. On a
- * cluster without their CRDs, most units have no other finding. States need the other fields as well.
+ * Returns a test for whether a finding is already at its object's `kind`, so that tracing fields would not move it. On
+ * a cluster without their CRDs, most units have no other finding. With `states`, all fields must be traced anyway.
  */
 function createKindFindingTest({ rendering }: RenderedUnit, { states }: PlanOptions): (finding: PlanFinding) => boolean {
   if (states) return () => false;

@@ -1,4 +1,4 @@
-/** Answers what resolving a commit's references asks of the repository, whose other units may offer or need the same objects. */
+/** Implements `ReferenceContext`: finds the units outside the run that may provide or refer to the same objects. */
 
 import { groupBy } from "../../../shared/fieldpath/collections.ts";
 import { readObjectKey } from "../../../shared/manifest/objectKey.ts";
@@ -52,7 +52,7 @@ export function createReferenceContext(
       return declaredByKind.get(kind) ?? [];
     },
     async predictOthers(missing, lost) {
-      // A unit of which only some files were named is the first to ask.
+      // Start with the units that were planned only in part, since their other files may define the target.
       const partial = missing.length === 0 ? [] : [...selections.values()].flatMap(({ unit, isWhole }) => (isWhole ? [] : unit));
       const unitsById = new Map(partial.slice(0, maxOtherUnits).map((unit) => [unit.id, unit]));
       const providersByName = new Map<string, readonly ApplyUnit[]>();

@@ -1,4 +1,4 @@
-/** Tells a deployer what its live object and the clone held before the commit. Each list and each Git command runs once for all units. */
+/** Reads a unit's live deployer object and Git history for its deployer. Each LIST and Git command runs only once. */
 import path from "node:path";
 import { getOrCompute } from "../../../shared/fieldpath/collections.ts";
 import { isWithin, listChangedNames, toSlashes, type WorkspaceFiles } from "../../io/files/public.ts";

@@ -34,7 +34,8 @@ export function openServiceWorkspaces(options: WorkspaceOptions): ServiceWorkspa
   function openRevisionWorkspace(revision: Revision): Workspace {
     const { roots, repositoryRoots = roots } = disk;
     const toRevisionPath = (folder: string): string => toMountPath(revision, folder);
-    // The revision's roots are elsewhere, so they would not keep a program in the working tree from being run.
+    // Remove the working tree from PATH here. The revision's own roots are in a mount, so its check would still allow a
+    // program from the working tree to run.
     const env = options.catalog?.env ?? process.env;
     return openWorkspace({
       ...options,

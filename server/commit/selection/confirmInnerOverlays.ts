@@ -12,7 +12,9 @@ import { type Planner, planSelectedUnit } from "../planner/planSelection.ts";
 import type { UnitSelection } from "./selectUnits.ts";
 import { createCrashPlan } from "./unplannedInputs.ts";
 
-/** Without a cluster to tell, an included overlay is kept if it looks like an environment. */
+/**
+ * If `hasCluster` is false and the builds do not decide, an included overlay is kept if it looks like an environment.
+ */
 export async function confirmInnerOverlays(
   planner: Planner,
   selections: readonly UnitSelection[],
@@ -43,7 +45,10 @@ export async function confirmInnerOverlays(
   );
   const innerSelectionsByIncluderId = groupByEachKey(confirmed, ({ inner }) => inner?.includers.map(({ id }) => id) ?? []);
 
-  /** A kustomization that cannot be built has its manifests checked as they are written. Those of a confirmed overlay would count twice. */
+  /**
+   * Removes a confirmed overlay's files from an includer that does not build. That includer's manifests are checked as
+   * written, so they would be checked twice.
+   */
   async function withoutInnerInputs(selection: UnitSelection): Promise<UnitSelection> {
     const innerSelections = innerSelectionsByIncluderId.get(selection.unit.id) ?? [];
     if (innerSelections.length === 0 || (await render(selection.unit)).refusal === undefined) return selection;

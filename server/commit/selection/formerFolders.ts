@@ -1,6 +1,6 @@
 /**
- * A mistyped path leaves the folder that was meant without a deployer, so that it looks like one for kubectl. The live deployer object
- * still names that folder. Nothing applies it, and the mistyped path is reported by itself.
+ * Drops the folders that lost their deployer through a mistyped path. Such a folder looks like one for kubectl, but the
+ * live deployer object still names it. Nothing applies it, and the mistyped path gets its own finding.
  */
 
 import path from "node:path";
@@ -26,7 +26,10 @@ export async function dropFormerFolders(planner: Planner, selections: readonly U
   return selections.filter((selection) => !(lacksDeployer(selection) && isFormer(selection)));
 }
 
-/** The folders that the declaration's live object applies, except one that holds the declaration and so would hide its error. */
+/**
+ * Lists the folders that the live deployer object applies. Skips one that contains the declaration, since dropping that
+ * folder would hide the error about the mistyped path.
+ */
 async function listLiveFolders({ files, openSession }: Planner, { deployer, file }: ApplyDeclaration): Promise<readonly string[]> {
   const live = deployer && (await fetchLiveController(openSession(undefined), deployer, file));
   if (live === undefined) return [];

@@ -53,8 +53,9 @@ export async function selectReleasesUsingInputs(planner: Planner, selections: re
 }
 
 /**
- * Tells from the index alone that a unit does not read the objects that it names from a file, as with the same source in the folders of two
- * clusters. A unit finds an object in the builds of its ancestors, or else in the nearest file that has one in the right namespace.
+ * Returns a test, from the index alone, for whether a unit takes its referenced objects from a nearer file than this
+ * one, as when two clusters' folders define the same source. A unit finds an object in the builds of its ancestors, or
+ * else in the nearest file that has one in the right namespace.
  */
 function createHiddenFileCheck({ files, catalog }: Planner): (file: string, unit: ApplyUnit) => boolean {
   const objectsByName = groupBy(files.index.listUnrenderedObjects(), ({ value }) => formatKindAndName(value));

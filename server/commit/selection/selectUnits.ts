@@ -83,7 +83,7 @@ function selectUnitsForInputFiles(
     unitsPerInput.flatMap(({ input, units }) => units.filter((unit) => selectsWholeUnit(input, unit)).map(({ id }) => id)),
   );
 
-  /** A manifest without a unit to render goes with those of its folder. */
+  /** Pairs each input with its units. A manifest that needs no rendering is grouped with the others in its folder. */
   const usages = unitsPerInput.flatMap(({ input, units }): readonly { input: InputFileText; key: string; unit?: ApplyUnit }[] => {
     // A plain manifest needs no rendering, unless its only unit has a deployer, which affects the apply.
     const needsRendering = (unit: ApplyUnit): boolean =>

@@ -80,7 +80,10 @@ export function findDisabledEntry(
   return undefined;
 }
 
-/** A kustomization in `base/` that no overlay includes is not one for kubectl, if Flux or Argo CD deploys those beside it. */
+/**
+ * Whether this is an unused base: a kustomization under `base/` that no overlay includes, while Flux or Argo CD deploys
+ * its siblings. It is then not assumed to be applied with kubectl.
+ */
 function isUnusedBase(catalog: UnitCatalog, { tool, source }: ApplyUnit, inputPaths: ReadonlySet<string | undefined>): boolean {
   const parent = getToolProfile({ tool }).isAssumed && source.kind === "kustomization" ? path.dirname(source.folder) : "";
   if (!/^bases?$/.test(path.basename(parent)) || catalog.listDeployedUnits().length === 0) return false;

@@ -43,7 +43,7 @@ export function getOrAddSelection({ selections }: UnitTree, unit: ApplyUnit): Un
 export async function buildUnit(tree: UnitTree, selection: UnitSelection): Promise<BuiltUnit> {
   const { unit, inputs, isWhole, isUnused } = selection;
   if (unit.source.kind === "unavailable" || isUnused) return { selection, rendered: undefined, children: [] };
-  // A child needs its parent's fields traced, which can then run beside the plain build.
+  // Trace a parent's fields now, in parallel with the plain build, since its children will need them.
   const isParent = [...tree.selections.values()].some((other) => other.unit.parent?.id === unit.id);
   const rendered = unit.source.kind === "files" ? undefined : await tree.render(unit, { trace: isParent ? "fields" : "objects" });
   const children =

@@ -112,7 +112,7 @@ export function withRefusedDocuments(
 ): Plan {
   const textsByFile = new Map(namedManifests.map(({ name, path = name, text }) => [path, text]));
   const findings: UnitFinding[] = [];
-  /** Returns whether an error now stands for the document. */
+  /** Reports the document as an error if the user named its file. Returns whether it did. */
   function report({ file, range }: SourceLocation, detail: string, advice: string | undefined): boolean {
     const text = textsByFile.get(file);
     if (text === undefined) return false;

@@ -1,4 +1,4 @@
-/** An object that the base has outside of any deployer may have been applied by hand, so it is not known to be new where it turns up. */
+/** A manifest of the base that no deployer reads may have been applied by hand, so its objects may already exist. */
 import { getOrCompute, groupBy, memoize } from "../../../shared/fieldpath/collections.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";
 import { toMountPath } from "../../io/files/public.ts";
@@ -11,8 +11,8 @@ import { isLeftOutOfSource } from "../changes/unitUse.ts";
 import { areOtherEnvironments, looksSetAside } from "../placement/environments.ts";
 
 /**
- * Withdraws the creation of an object that the change moves here from such a file, and of a project or deployer object whose file a
- * deployer takes over.
+ * Changes "create" to "not checked" for an object that the change moves here from such a manifest, and for an
+ * AppProject or deployer object whose file a deployer starts to apply.
  */
 export function settleAdoptedObjects(plan: Plan, sides: Sides): Plan {
   const toName = (file: string): string => getRepositoryRelativeName(file, [sides.revision.root]);

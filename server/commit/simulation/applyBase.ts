@@ -46,7 +46,7 @@ export async function applyUnit(
   isRemoved: boolean,
 ): Promise<{ readonly applied: AppliedUnit; readonly children: readonly ApplyUnit[] }> {
   let rendered: RenderedUnit | undefined;
-  // A simulated release has no stored values. Without this answer a chart's failure would be uncertain, as they might avert it.
+  // Report empty stored values. If they were unknown, a chart's failure would be uncertain, as they might prevent it.
   const readLastRelease = async (): Promise<StoredRelease> => ({ manifest: "", values: noValues });
   const planner = withSimulatedCluster(base, selection, emptyClusterView);
   const { plan, childUnits } = await planSelectedUnit(
@@ -106,7 +106,7 @@ function storeObject(snapshot: Snapshot, key: ObjectKey, tracking: TrackingMetad
   // An object that the deployer is told to ignore has no applier, but may exist all the same.
   const applier = snapshot.applier.decided ? snapshot.applier : inferApplierForFirstApply(undefined);
   const sentValue = withTracking(snapshot.object.value, tracking);
-  // The fields that a controller removes afterwards are kept, or every change would seem to add them.
+  // Keep the fields that a controller removes after the apply, or every later plan would seem to add them.
   const policy = snapshot.policy?.comparison
     ? { ...snapshot.policy, comparison: { ...snapshot.policy.comparison, discardedFields: [] } }
     : snapshot.policy;
@@ -126,9 +126,9 @@ function storeObject(snapshot: Snapshot, key: ObjectKey, tracking: TrackingMetad
   return status === undefined ? object : withEntry(asMap(object), "status", status);
 }
 
-/** Returns the status that a controller has long since written, for the kinds whose status decides a prediction. */
+/** Returns the status that a controller would have written by now, for the kinds whose prediction depends on it. */
 function assumeStatus(key: ObjectKey, object: Value): Value | undefined {
-  // After its first refresh, an ExternalSecret has no keys of others left to delete.
+  // Assume that the ExternalSecret has refreshed, so that its existing Secret is not reported as newly replaced.
   if (isExternalSecret(key)) return fromPlainJson({ refreshTime: "1970-01-01T00:00:00Z" });
   if (key.kind !== "PersistentVolumeClaim") return undefined;
   // A claim in use is bound, and only then may it grow.

@@ -29,7 +29,7 @@ export function listMissingObjects(rendered: RenderedUnit): readonly BaseGap[] {
   return kinds.length === 0 ? problemGaps : [...problemGaps, { code: "helm", kinds, message }];
 }
 
-/** Keeps one gap of each cause, unless the head's rendering has that gap too and so reports it already. */
+/** Selects the base's gaps that the head's rendering does not report already, without duplicates. */
 export function selectNewGaps(baseGaps: readonly BaseGap[], head: RenderedUnit): readonly BaseGap[] {
   const gaps = [...listMissingObjects(head)];
   const headCount = gaps.length;
@@ -41,7 +41,10 @@ export function selectNewGaps(baseGaps: readonly BaseGap[], head: RenderedUnit):
   return gaps.slice(headCount);
 }
 
-/** Whether the base had the template of a unit that applies itself, and did not render it, as when it named another repository. */
+/**
+ * Whether the unit comes from a chart that applies itself, and the base had its template but could not render it, for
+ * example because it named another repository then.
+ */
 export function wasUnrendered({ base, revision }: Sides, { parent, declaredAt }: ApplyUnit): boolean {
   const formerFile = toMountPath(revision, declaredAt.file);
   if (!parent?.isBootstrap || !base.inputTexts.has(formerFile)) return false;
@@ -50,7 +53,7 @@ export function wasUnrendered({ base, revision }: Sides, { parent, declaredAt }:
 
 /** Whether the base may have declared a unit that it does not show, in a version of the unit's file that does not parse. */
 export async function mayHideDeclaration(base: Omit<Mount, "entries">, { declaration, parent }: ApplyUnit): Promise<boolean> {
-  // A template never parses, and the gaps of its chart tell.
+  // Skip templates: they never parse as YAML, and their chart's gaps already say what is unknown.
   if (declaration?.isManifest !== true || parent !== undefined) return false;
   return readRegularFile(toMountPath(base, declaration.file), maxDocumentLength).then(
     (content) => readDocumentsAsKubectl(decodeText(content)).error !== undefined,

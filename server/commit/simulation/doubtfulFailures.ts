@@ -19,8 +19,9 @@ export interface DoubtContext {
 }
 
 /**
- * Takes failing objects out of scope: all of a deployer object that is superseded or unread, those that the source above them leaves out,
- * and those that no deployer reads and the change does not touch. A syntax error in such a file becomes a gap.
+ * Puts failing objects out of scope if nothing is known to apply them: all objects of a superseded or unread deployer
+ * object, manifests that a deployer's source leaves out, and objects that no deployer reads and the change does not
+ * touch. A syntax error in an unread, unchanged manifest becomes a gap.
  */
 export function settleObjectFailures(plan: PredictedUnit, { use, isUntouched, isChanged, isRead }: DoubtContext): PredictedUnit {
   const { unit, objects, leftOut } = plan;
@@ -47,8 +48,9 @@ export function settleObjectFailures(plan: PredictedUnit, { use, isUntouched, is
 }
 
 /**
- * Turns the failure of a whole unit into a warning and a gap, if its deployer object is superseded or unread. So it does for a leftover: a
- * deployer object that nothing applies or edits, and that pointed at something missing in the base too.
+ * Turns the failure of a whole unit into a warning and a gap if its deployer object is superseded, unread or a
+ * leftover. A leftover is one that no deployer applies, that the change does not edit, and that had the same error in
+ * the base.
  */
 export function settleUnitFailures(plan: Plan, { use, isChanged }: DoubtContext, oldErrors: ReadonlySet<PlanFinding>): Plan {
   const { deployer, declaredAt } = plan.unit;

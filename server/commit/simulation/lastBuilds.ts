@@ -21,10 +21,14 @@ import type { AppliedUnit } from "./simulatedCluster.ts";
 const maxCommits = 10;
 const maxFileBytes = 32 * 1024 * 1024;
 
-/** Replaces each unit of `appliedById` that does not build, or else says why that was not possible. */
+/**
+ * Replaces each unit of `appliedById` that does not build with its last build, or says in its gaps why there is none.
+ */
 export async function applyLastBuilds(sides: Sides, changes: UnitChanges, appliedById: Map<string, AppliedUnit>): Promise<void> {
   let failedUnits = [...appliedById.values()].filter(({ outcome }) => outcome === "fails");
-  /** The last build of a parent may show that the cluster never got the base's version of a child's deployer object. */
+  /**
+   * Whether the cluster got this version of the unit's deployer object. It did not if the parent's last build differs.
+   */
   function isDeployed({ unit }: AppliedUnit): boolean {
     const deployed = appliedById.get(unit.id);
     return deployed !== undefined && haveSameDeclaration(deployed.unit, unit);
@@ -71,7 +75,10 @@ async function openEarlierCommit(sides: Sides, changes: UnitChanges, revision: R
     return applyUnit(tree, selection, gap, changes.findSuccessor(unit) === undefined);
   }
 
-  /** A child of a failing parent keeps the deployer object that it had then, but goes on applying the files of later commits. */
+  /**
+   * Applies a child of a failing parent. It keeps its deployer object from the parent's last build, but applies the
+   * files of later commits, so it gets a gap if those changed.
+   */
   async function applyChild(selection: UnitSelection, parent: ApplyUnit): Promise<readonly UnitSelection[]> {
     const { unit } = selection;
     const inBase = appliedById.get(unit.id);
@@ -105,11 +112,11 @@ async function openEarlierCommit(sides: Sides, changes: UnitChanges, revision: R
     appliedById.set(unit.id, {
       ...applied,
       unit,
-      // Its parent has stored the deployer object of the base, whether that builds or not.
+      // Keep the base's deployer object: the parent has applied it, even though the unit itself does not build.
       controller: controller && { ...controller, status: applied.controller?.status },
       note: `${unit.name} does not build in the base, so it is compared with ${commit}, the last commit in which it did`,
     });
-    // What was first declared while the unit failed has never been deployed.
+    // Children that were first declared while the unit failed to build were never deployed, so remove them.
     const listChildren = (parent: ApplyUnit): readonly ApplyUnit[] =>
       [...appliedById.values()].flatMap((other) => (isParent(parent, other.unit) ? other.unit : []));
     const newChildren = listChildren(unit).filter((child) => !wasDeployed(child, children));

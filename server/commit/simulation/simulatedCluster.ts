@@ -27,7 +27,9 @@ export interface AppliedObject {
 export interface AppliedUnit {
   readonly unit: ApplyUnit;
   readonly objects: readonly AppliedObject[];
-  /** `fails`: its deployer cannot build it either. `unknown`: only we cannot. A unit that is `built` may still have gaps. */
+  /**
+   * `fails`: the real deployer cannot build it either. `unknown`: only this tool cannot. `built` may still have gaps.
+   */
   readonly outcome: "built" | "fails" | "unknown";
   /** Why it may have applied further objects. */
   readonly gaps: readonly BaseGap[];
@@ -81,11 +83,14 @@ export function withSimulatedCluster(planner: Planner, selection: UnitSelection,
   };
 }
 
-/** Adds what is unknown about the unit's last apply, as omissions that leave every kind's known deletions to be predicted. */
+/**
+ * Adds a gap "deletions were not checked" for each unknown part of the unit's apply in the base. Their `kinds` are
+ * empty, so the deletions that are known are still predicted.
+ */
 function addBaseGaps(rendered: RenderedUnit, own: AppliedUnit | undefined): RenderedUnit {
   const { unit, rendering } = rendered;
   if (own === undefined || rendering.refusal !== undefined) return rendered;
-  // A tool without an inventory deletes nothing, and each of its objects says by itself if it could not be compared.
+  // Skip a tool without an inventory, such as kubectl: it deletes nothing, and its objects report their own gaps.
   const omissions = (getToolProfile(unit).keepsInventory ? selectNewGaps(own.gaps, rendered) : []).map((gap) => ({
     ...{ nextStep, ...gap, ...unit.declaredAt },
     message: `deletions were not checked: ${gap.message}`,
@@ -102,7 +107,10 @@ function markEditedHooks(rendered: RenderedUnit, own: AppliedUnit | undefined): 
   return hooks.length > 0 ? { ...rendered, rendering: { ...rendering, editedHooks } } : rendered;
 }
 
-/** A chart or generator that is missing on both sides is one gap of the unit, and does not hide the new objects beside it. */
+/**
+ * Drops the base's gap for a remote source or plugin that the head lacks too. The head reports that gap, and in the
+ * base it would make every new object of the unit unknown.
+ */
 function withoutSharedGaps(view: ClusterView, rendered: RenderedUnit | undefined): ClusterView {
   const { own } = view;
   if (own?.outcome !== "built") return view;

@@ -1,4 +1,4 @@
-/** What cannot be known, but has the same inputs in base and head, is no part of the change. */
+/** An object that cannot be predicted is not affected by the change if it has the same inputs in base and head. */
 
 import { groupBy } from "../../../shared/fieldpath/collections.ts";
 import { printJson } from "../../../shared/fieldpath/json.ts";
@@ -9,7 +9,10 @@ import { hasFieldSetInFile, type RenderedObject } from "../../repository/render/
 import type { Gap, PlannedObject, PredictedUnit } from "../../unit/types/public.ts";
 import { listChangedReferences, listChangedVariables, usesVariable } from "../changes/compareBuilds.ts";
 
-/** Takes such objects for unchanged, and puts such encrypted files out of scope. `renderings` are undefined for plain manifests. */
+/**
+ * Marks such objects as unchanged, and puts unchanged encrypted files out of scope. `renderings` is undefined for plain
+ * manifests.
+ */
 export function settleUnchangedUnknowns(
   plan: PredictedUnit,
   { changedFiles }: Revision,
@@ -23,7 +26,7 @@ export function settleUnchangedUnknowns(
   const isSame = (name: string): boolean =>
     objects.get(name)?.every(({ value }) => !usesVariable(value, changedVariables)) === true &&
     print(objects.get(name)) === print(formerObjects.get(name));
-  // A removed object with an unknown name shows only in the gaps of those that remain.
+  // If an object with a placeholder in its name was removed, keep the gaps: they are the only sign of that removal.
   const hasUnknownRemoval = [...formerObjects.keys()].some((name) => nameContainsPlaceholder(name) && !objects.has(name));
   const [formerOutline, outline] = [before, after].map((unit) =>
     JSON.stringify([unit?.release?.name, unit?.release?.namespace, unit?.rendering.leftOut?.map(({ message }) => message)]),

@@ -1,6 +1,6 @@
 import type { Cluster } from "../../io/cluster/ports.ts";
 
-/** The cluster of a comparison with a revision, before that is applied to it. It knows nothing, and stands for any context. */
+/** The empty cluster on which `--base` builds its simulation. It accepts any context, and has no live objects. */
 export function createUnknownCluster(ref: string): Cluster {
   const problem = "no cluster was asked";
   const reach = { proxy: undefined, checksCertificate: true, runs: undefined, reads: [], kubeconfigs: [] };

@@ -1,4 +1,7 @@
-/** Without a cluster, kubectl is only a guess for what lies beside the folders of a GitOps controller, so its plan claims less. */
+/**
+ * Without a cluster, it is only a guess that kubectl applies the files that no GitOps controller reads. So their new
+ * objects, and changes that a deployer's plan already shows, are put out of scope.
+ */
 import { groupBy, memoize } from "../../../shared/fieldpath/collections.ts";
 import { printJson } from "../../../shared/fieldpath/json.ts";
 import { isList, isMap, type Value } from "../../../shared/fieldpath/value.ts";
@@ -64,8 +67,8 @@ export function settleUnreadCreations(plan: Plan, { catalog }: UnitTree, { uses,
 }
 
 /**
- * Leaves a change to the plan of the deployer that makes all of it, to the same object and from the same file. A kustomization that only
- * gathers the folders of deployers would otherwise repeat each of their changes.
+ * Puts a change out of scope if a deployer's plan shows all of it, for the same object and file. A kustomization that
+ * only includes the folders of deployers would otherwise repeat each of their changes.
  */
 export async function settleRepeatedChanges(plan: Plan, { catalog }: UnitTree, { uses, records, affectedIds }: UnitChanges): Promise<Plan> {
   const { unit } = plan;

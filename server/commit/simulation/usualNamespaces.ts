@@ -20,7 +20,7 @@ export function withUsualNamespace(rendered: RenderedUnit): RenderedUnit {
   return { ...rendered, deployer: { ...deployer, namespace }, unit: { ...unit, deployer: { ...unit.deployer, namespace } } };
 }
 
-/** The same for the manifests that are analyzed as they are written, and take their deployer from the index. */
+/** Like `withUsualNamespace`, for manifests that are analyzed as written and take their deployer from the index. */
 export function withUsualNamespaces(files: WorkspaceFiles): WorkspaceFiles {
   return {
     ...files,
