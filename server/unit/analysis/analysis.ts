@@ -47,7 +47,7 @@ export interface DocumentAnalysis {
   readonly outcomes: readonly (ObjectOutcome | undefined)[];
   /** True if none of the document's objects exist in the cluster. */
   readonly isAbsent: boolean;
-  /** Set if a finding depends on what the user has changed. */
+  /** The Git history to read, if a finding depends on what the user has changed. */
   readonly historyRequest: HistoryRequest | undefined;
 }
 
@@ -62,8 +62,8 @@ export interface FileAnalyzer {
   /** Analyzes a file's changes without blocking the event loop, so that later queries hit the cache. */
   bringUpToDate(file: OpenFile): Promise<void>;
   /**
-   * Like `bringUpToDate`, but in the editor too it waits for the Git history that the findings rest on. `objects` get theirs even without
-   * a finding.
+   * Like `bringUpToDate`, but always waits for the Git history that the findings need, even in the editor. The history
+   * of `objects` is read even if they have no finding.
    */
   waitForHistory(file: OpenFile, objects?: readonly LocatedObject[]): Promise<void>;
   /** Call when a file closes, to drop cached data that may belong to it. */
@@ -284,14 +284,17 @@ export function createFileAnalyzer(sources: SnapshotDependencies, { isPartial, f
     return true;
   }
 
-  /** Reads what the request lacks, and returns whether there was any. */
+  /** Reads the requested Git history that is not loaded yet. Returns whether anything was read. */
   async function readHistory(file: OpenFile, request: HistoryRequest | undefined): Promise<boolean> {
     if (request === undefined || !commits.lacks(file, request)) return false;
     await commits.read(file, request, findBuild(file));
     return true;
   }
 
-  /** Reads the history that the first such finding needs, so that a batch run need not analyze the other documents without it and again. */
+  /**
+   * Reads the Git history for the first document that needs it, so that a batch run does not analyze the other
+   * documents twice: first without the history, and then with it.
+   */
   async function readHistoryEarly(file: OpenFile): Promise<void> {
     let firstAnalysis: Derived<DocumentAnalysis> | undefined;
     function* analyzeUpToFirstRequest(): Iterable<void> {
@@ -330,7 +333,9 @@ export function createFileAnalyzer(sources: SnapshotDependencies, { isPartial, f
 
   const getFileRequest = (file: OpenFile): HistoryRequest | undefined => combineDocumentRequests(deriveFile(file).allAnalyses.get());
 
-  /** The history arrives as an input, which makes the editor ask again. */
+  /**
+   * Reads the Git history once typing pauses. It arrives as a graph input, which makes the editor query the file again.
+   */
   async function readHistoryWhenIdle(file: OpenFile): Promise<void> {
     filesAwaitingHistory.add(file);
     try {
@@ -367,7 +372,7 @@ export function createFileAnalyzer(sources: SnapshotDependencies, { isPartial, f
   };
 }
 
-/** Memoized, because every query of a file asks. */
+/** Memoized, because it is called on every query of a file. */
 const combineDocumentRequests = memoize((analyses: readonly DocumentAnalysis[]) =>
   combineRequests(analyses.map(({ historyRequest }) => historyRequest)),
 );

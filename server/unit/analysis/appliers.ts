@@ -35,7 +35,9 @@ export interface ApplierResolver {
   findDeployer(file: OpenFile, answer: LiveLookupResult): DeployerObject | undefined;
   /** Recounts a file's votes after all its objects are analyzed. Until then the previous count applies. */
   countApplierVotes(file: OpenFile): void;
-  /** Reads how the objects nearest to an analyzed file are applied, if one of its own `outcomes` depends on that. */
+  /**
+   * Reads who applies the objects in the nearest files, if the applier in one of the file's `outcomes` depends on that.
+   */
   consultNeighbours(file: OpenFile, outcomes: readonly (ObjectOutcome | undefined)[]): Promise<void>;
   /** Call on save: drops cached appliers of objects that the file no longer contains. */
   forgetRemovedObjects(file: OpenFile): void;
@@ -134,7 +136,7 @@ export function createApplierResolver(sources: SessionSources, placements: Place
     if (trackingDeployer !== undefined) return trackingDeployer;
     // If only one of the candidate deployers exists in this cluster, it applies the object, even if another deployer applied it last.
     const deployersInCluster = deployers.filter(isInCluster);
-    // So does a file's only deployer if the commit creates it, as when it is renamed.
+    // A file's only deployer also applies the object if the cluster does not have that deployer yet, as after a rename.
     const [onlyKey] = deployers.length === 1 ? deployers.map(getControllerKey) : [];
     if (onlyKey !== undefined && live.answer(target, onlyKey).state === "absent") return deployers[0];
     return deployersInCluster.length === 1 ? deployersInCluster[0] : findTrackingController(deployersInCluster, object);
@@ -170,7 +172,7 @@ export function createApplierResolver(sources: SessionSources, placements: Place
         applierFromEntries;
       const vote = detectedApplier.decided ? undefined : getFolderVoteState(file).vote.get();
       const createdBy = detectedApplier.decided ? undefined : detectedApplier.createdBy;
-      // The base of a change was applied as a first apply, which leaves no record in an object that has only a name.
+      // A simulated object whose manifest has only a name gets no managedFields, so treat it as a first apply too.
       const isBareInBase = answer.state === "live" && isSimulated(answer) && answer.live.managedFields.length === 0;
       const isFirstApply = !detectedApplier.decided && (answer.state === "absent" || createdBy !== undefined || isBareInBase);
       const applierInFolder = isFirstApply
@@ -221,7 +223,7 @@ export function createApplierResolver(sources: SessionSources, placements: Place
   };
 }
 
-/** The base of a change shows only what was simulated, which says nothing about the real deployer. */
+/** Whether neighbours are needed to infer the applier. A simulated object says nothing about the real deployer. */
 function dependsOnNeighbours(outcome: ObjectOutcome | undefined): boolean {
   const { applier, live } = outcome ?? {};
   if (applier === undefined || live?.state !== "live") return false;

@@ -13,7 +13,7 @@ import type { ObjectSummary, OpenFile, YamlDocument } from "../openFiles/openFil
 export interface ApplySet {
   /** Duplicate objects, keyed by analyzed document and then by object index. */
   readonly duplicates: ReadonlyMap<YamlDocument, ReadonlyMap<number, DuplicateObject>>;
-  /** The namespaces and kinds that the set creates; see `ObjectSummary.providedIds`. */
+  /** The namespaces and kinds that the set creates; see `ObjectSummary.definedNamespaceAndKindIds`. */
   readonly provided: ReadonlySet<string>;
   /** The objects that come before the Namespace that they are in; see `getIdInFile`. */
   readonly beforeNamespace: ReadonlySet<string>;
@@ -100,7 +100,7 @@ export function buildApplySet({ duplicateIds, ...names }: ApplySetNames, { files
   return { ...names, podPolicies, duplicates: indexDuplicates(locationsById.values(), documentCache) };
 }
 
-/** Copies that differ may be for different clusters, and then stand for no policy. */
+/** Lists the files' pod policies. Copies that differ may be for different clusters, so that policy gets no value. */
 function listPodPolicies(files: readonly OpenFile[], documentCache: DocumentCache): readonly PodPolicyChange[] {
   const policies = files
     .filter(

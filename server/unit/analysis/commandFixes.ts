@@ -17,7 +17,7 @@ export function addCopyCommandFixes(
   { parts, version }: OpenFile,
   range: Range,
 ): readonly FileFix[] {
-  // A command for a half-typed text may not be the one for the finished text.
+  // Offer no command while a document is half typed, since the finished text may need a different one.
   if (parts.some(({ lastValidParse }) => lastValidParse != null)) return fixes;
   const copiedLines = new Set(fixes.map(({ copies }) => copies));
   const copyFixes = findings.flatMap((finding): readonly FileFix[] => {
@@ -36,7 +36,7 @@ export function addCopyCommandFixes(
   );
 }
 
-/** Joins new commands with those that earlier edits still need, which the new ones would replace on the clipboard. */
+/** Joins new commands with those that earlier edits still need, since copying the new ones overwrites the clipboard. */
 export function joinCommandsToRunFirst(lines: readonly string[], findings: readonly Pick<ObjectFinding<FileFinding>, "command">[]): string {
   const earlierLines = findings.flatMap(({ command }) => (command?.runsFirst ? command.line : []));
   const otherLines = lines.filter((line) => !earlierLines.includes(line));

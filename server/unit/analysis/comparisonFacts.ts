@@ -1,4 +1,4 @@
-/** Collects what a deployer that compares before it applies needs to know of one object. */
+/** Collects the facts about one object for a deployer that diffs before it applies, such as Argo CD. */
 
 import { fieldPath } from "../../../shared/fieldpath/pathElement.ts";
 import { hasAtOrBelow } from "../../../shared/fieldpath/set.ts";
@@ -45,7 +45,10 @@ export function collectComparisonFacts(snapshot: Snapshot, action: PlanAction): 
   };
 }
 
-/** Returns the `specs` of an object that declares a unit, or is its project. A masked value must not reach a renderer. */
+/**
+ * Returns the `specs` of a deployer object or AppProject, or a ConfigMap's `storedData`. Objects with masked values are
+ * skipped, since those must not reach a renderer.
+ */
 export function collectControllerSpecs(snapshot: Snapshot): Pick<ObjectOutcome, "specs" | "storedData"> {
   const { object, live } = snapshot;
   if (object.kind === "ConfigMap") return collectStoredData(snapshot);
@@ -55,10 +58,11 @@ export function collectControllerSpecs(snapshot: Snapshot): Pick<ObjectOutcome, 
   const after = valueAt(predict(snapshot).result?.object, "spec");
   const isCompared = findDeployer({ controller: toControllerObject(object.value) })?.decidesByComparison;
   if (isProject || isCompared) return { specs: { before: valueAt(getUpToDateLiveObject(live), "spec"), after } };
-  // The plan of any other unit is that of its written spec, even if that is applied later. Only what others keep in it is added.
+  // Other units are planned with their written spec, even if it is applied later. Add only the fields that other
+  // managers keep in the live spec.
   const written = valueAt(object.value, "spec");
   const isKept = (key: string): boolean =>
-    // The decide stage tells a suspension in the cluster from a written one.
+    // Leave out `suspend`: `Deployer.decide` must tell a suspension in the cluster from one in the file.
     key !== "suspend" &&
     predict(snapshot).result?.managedFields.some(
       ({ manager, fields }) =>
@@ -70,7 +74,10 @@ export function collectControllerSpecs(snapshot: Snapshot): Pick<ObjectOutcome, 
   return { specs: { before: spec, after: spec } };
 }
 
-/** A ConfigMap keeps the keys of other managers, and all its data if its deployer only creates it. */
+/**
+ * Returns a ConfigMap's data after the apply, if that differs from the manifest: it keeps other managers' keys, and all
+ * of its live data if its deployer only creates it.
+ */
 function collectStoredData(snapshot: Snapshot): Pick<ObjectOutcome, "storedData"> {
   const { object, live, applier } = snapshot;
   const [written, liveData] = [object.value, getUpToDateLiveObject(live)].map((value) => valueAt(value, "data"));
@@ -97,7 +104,9 @@ function chooseState(snapshot: Snapshot, action: PlanAction): ComparisonFacts["s
   return listComparedRandomFields(snapshot).length > 0 ? "differs" : state;
 }
 
-/** The deployer leaves hooks out of its comparison, and asks the live object. So removing the annotation is no difference. */
+/**
+ * Whether the live object is a hook. Argo CD leaves it out of its diff then, even if the manifest loses the annotation.
+ */
 function isStillHook({ live }: Snapshot): boolean {
   return live.state === "live" && describeHelmOrArgoHook(live.live.object) !== undefined;
 }

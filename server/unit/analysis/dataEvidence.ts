@@ -26,7 +26,7 @@ export interface JudgedRemovals {
 
 const claimKind = "PersistentVolumeClaim";
 
-/** Gives each removal the fate of its data. */
+/** Sets each removal's `dataFate`, which says whether the deletion loses data. */
 export function judgeRemovals(sources: SessionSources, scope: DataScope, removals: readonly RemovedObject[]): JudgedRemovals {
   const { target, dataKinds, deletingVolumes = [] } = scope;
   const keysToRead: ObjectKey[] = [];

@@ -1,4 +1,4 @@
-/** Keeps what dry runs have shown, so that the rules see it while the object's text and live state are those that were tried. */
+/** Keeps the results of dry runs for the rules, for as long as the object's text and live state stay the same. */
 import type { Snapshot } from "../../../shared/ownership/snapshot.ts";
 import type { IncrementalGraph } from "../../io/caching/graph.ts";
 import type { SavedObjectOrLiveAnswer } from "../liveState/liveStore.ts";

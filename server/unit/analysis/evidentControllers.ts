@@ -1,4 +1,7 @@
-/** Collects the unlisted field managers that some live object shows to be controllers, so that they are known on every other object. */
+/**
+ * Collects the field managers that are not in the table of managers, but whose fields on some live object show that
+ * they are controllers. They then count as controllers on every other object too.
+ */
 
 import { memoize } from "../../../shared/fieldpath/collections.ts";
 import { listEvidentControllers } from "../../../shared/ownership/roleEvidence.ts";
@@ -8,9 +11,9 @@ import { isComparedWithLive } from "../openFiles/documentCache.ts";
 import type { OpenFile } from "../openFiles/openFile.ts";
 
 export interface EvidentControllerStore {
-  /** Sorted. It keeps its identity while the names stay the same. */
+  /** Returns the sorted names, as the same array while they are unchanged. */
   get(): readonly string[];
-  /** Takes in what the file's live objects show now. */
+  /** Updates the names from the file's current live objects. */
   publish(file: OpenFile): void;
   onFileClosed(): void;
 }

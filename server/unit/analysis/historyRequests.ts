@@ -1,4 +1,4 @@
-/** Decides what to read from Git. Only an object with a finding about another manager's field is worth running git, or rendering, for. */
+/** Decides what to read from Git. History is read only for objects with a finding about another manager's field. */
 
 import type { Finding } from "../../../shared/ownership/finding.ts";
 import { findHistoryRequest } from "../../../shared/ownership/history/fieldBase.ts";

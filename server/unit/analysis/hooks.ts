@@ -20,7 +20,7 @@ import type { ObjectSummary, OpenFile } from "../openFiles/openFile.ts";
 
 type HookSources = Pick<SessionSources, "live" | "documentCache">;
 
-/** How many of a file's documents are asked who applies an object that does not exist yet. */
+/** How many of a file's documents are searched for the applier of an object that does not exist yet. */
 const maxNeighbours = 20;
 
 /** Explains why an object is not compared with a live object: it has no name to look up, or it is a hook. Undefined if it is compared. */
@@ -36,7 +36,10 @@ export function isCreatedHook(sources: HookSources, file: OpenFile, summary: Obj
   return hasKnownName && hooks !== undefined && hooks.predict === undefined && isHook(sources, file, summary);
 }
 
-/** A hook does not exist when it is created. One that cannot be looked up is taken to be absent where its deployer's object was read. */
+/**
+ * Returns a hook's live state, which is "absent" even if an earlier run left it behind. A hook that cannot be looked up
+ * counts as absent too, if its deployer object could be read.
+ */
 export function getHookAnswer({ live }: HookSources, { target, deployers }: OpenFile, key: ObjectKey): LiveLookupResult {
   const answer = live.answer(target, key);
   if ("live" in answer) return { state: "absent", source: answer.source };
@@ -48,7 +51,7 @@ export function getHookAnswer({ live }: HookSources, { target, deployers }: Open
   return { state: "absent", source: source.from === "cluster" ? { ...source, namespace: key.namespace } : source };
 }
 
-/** The deployer completes a hook's generateName before it sends the hook. */
+/** Gives a hook with `generateName` a stand-in name, since the deployer generates one before it sends the hook. */
 export function withHookName(object: ManifestObject): ManifestObject {
   const { name, generateName, value } = object;
   const metadata = valueAt(value, "metadata");

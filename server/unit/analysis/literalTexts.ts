@@ -1,4 +1,4 @@
-/** Gathers the evidence that text which looks like a placeholder is sent as it is written. */
+/** Finds the evidence that a text which looks like a placeholder is really sent as it is written. */
 
 import { memoize } from "../../../shared/fieldpath/collections.ts";
 import type { ManifestObject } from "../../../shared/manifest/model.ts";

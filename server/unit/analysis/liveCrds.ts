@@ -1,4 +1,7 @@
-/** Finds the cluster's CRD of an object with managedFields entries at other versions. No CRD is read for any other object. */
+/**
+ * Returns the key of a custom resource's CRD if its managedFields have entries at other API versions. Only then is the
+ * CRD read from the cluster.
+ */
 
 import type { Value } from "../../../shared/fieldpath/value.ts";
 import { getUpToDateLiveObject } from "../../../shared/ownership/snapshot.ts";

@@ -32,7 +32,7 @@ const maxFileBytes = 128 * 1024;
 const maxObjectsPerFolder = 10;
 const maxObjects = 30;
 const maxCachedFiles = 256;
-/** A repository seldom changes its tool. */
+/** How long a search is cached. That can be long, since a repository seldom changes its deployment tool. */
 const maxAgeMs = 5 * 60_000;
 
 export function createNeighbourReader(sources: SessionSources): NeighbourReader {
@@ -41,7 +41,7 @@ export function createNeighbourReader(sources: SessionSources): NeighbourReader 
     max: maxCachedFiles,
   });
 
-  /** A file that has a deployer of its own, or that goes to another cluster, says nothing about this one. */
+  /** Whether a neighbour is evidence for the file. It is not if it has its own deployer or targets another cluster. */
   function isAppliedAlike(neighbour: OpenFile, { target }: OpenFile): boolean {
     const isSameCluster = getTargetId(withoutNamespace(neighbour.target)) === getTargetId(withoutNamespace(target));
     return isSameCluster && neighbour.deployers.length === 0 && ["manifest", "unread"].includes(neighbour.role.kind);
@@ -95,7 +95,7 @@ export function createNeighbourReader(sources: SessionSources): NeighbourReader 
     for (const [index, folder] of folders.entries()) {
       const neighbours = await findObjectsIn(folder, folders[index - 1], file, root);
       const appliers = await Promise.all(neighbours.map(readApplier));
-      // Helm applies only charts, and marks all their objects.
+      // Ignore Helm: it applies only charts, whose objects it labels, so it cannot be the applier of a plain manifest.
       const voters = appliers.filter((applier) => mayVote(applier) && !helmCliDeployer.matchesApplier(applier));
       objectCount += neighbours.length;
       if (voters.length > 0 || objectCount >= maxObjects) return voters;

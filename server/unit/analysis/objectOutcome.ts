@@ -90,7 +90,10 @@ export function summarizeOutcome(snapshot: Snapshot, isFullyParsed: boolean, has
   };
 }
 
-/** Only asked for a deployer's objects, since only another unit of its commit can delete one in time. */
+/**
+ * Whether the apply would succeed without the live object. Checked only for a deployer's objects, since only there can
+ * another unit of the commit delete the live object first.
+ */
 function canBeCreatedAnew(snapshot: Snapshot): boolean {
   const { live, policy } = snapshot;
   if (live.state !== "live" || policy === undefined) return false;

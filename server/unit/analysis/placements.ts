@@ -51,7 +51,9 @@ export function createPlacementResolver(sources: SessionSources): PlacementResol
     return key && live.answer(target, key);
   }
 
-  /** Whether any object that the deployer applies carries its tracking label here. One proves the cluster for the new objects too. */
+  /**
+   * Whether any live object in this cluster has the deployer's tracking label. One is enough to place all its objects.
+   */
   function tracksLiveObject(target: ClusterTarget, deployer: DeployerObject): boolean {
     const id = getDeployerId(target, deployer);
     const hasTrackedObject = (file: OpenFile): boolean =>
@@ -73,7 +75,7 @@ export function createPlacementResolver(sources: SessionSources): PlacementResol
     const destination = findDestination(deployer.value);
     const liveAnswer = readController(target, deployer);
     const deploysToOwnCluster = liveAnswer !== undefined && "live" in liveAnswer && findDestination(liveAnswer.live.object) === undefined;
-    // Labels that a live object with another destination has set say nothing about this destination.
+    // If the live deployer object still deploys to its own cluster, its labels here do not prove the new destination.
     const isDestinationHere = (): boolean =>
       contextMatches.get(getDeployerId(target, deployer)) === true || (!deploysToOwnCluster && tracksLiveObject(target, deployer));
     if (destination !== undefined && !isDestinationHere())
@@ -128,7 +130,7 @@ export function createPlacementResolver(sources: SessionSources): PlacementResol
   };
 }
 
-/** `argocd cluster add` names a cluster after its context, and takes the address from there. */
+/** Whether a destination is this context. `argocd cluster add` copies the context's name and server address. */
 function namesCluster({ name, server }: Destination, context: { readonly context: string; readonly server: string }): boolean {
   const normalize = (address: string): string => address.toLowerCase().replace(/(?::443)?\/?$/, "");
   return name === context.context || (server !== undefined && normalize(server) === normalize(context.server));

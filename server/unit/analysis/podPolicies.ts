@@ -77,7 +77,7 @@ export function collectPodPolicies(
   const after = [...policiesByName.values()].flatMap((policy) =>
     policy === undefined || (stringAt(policy, "kind") === "Namespace" && !hasLevel(policy)) ? [] : [policy],
   );
-  // A failed list may hide a LimitRange. Without a cluster, the files that have the quota are taken to have those too.
+  // If listing LimitRanges failed, one may be missing. Without a cluster, assume that the saved files include them.
   const isFromCluster = "source" in ownAnswer && ownAnswer.source.from === "cluster";
   const knowsLimitRanges = !isFromCluster || resourcePolicies.get(target, namespace, "LimitRange") !== undefined;
   if (after.length === 0) return undefined;
@@ -98,7 +98,7 @@ function hasLevel(namespace: Value | undefined): boolean {
   return stringAt(namespace, "metadata", "labels", enforceLabel) !== undefined;
 }
 
-/** Such a label stays when a Namespace is applied without it. */
+/** Whether the Pod Security `enforce` label was set by hand. It then stays when the Namespace is applied without it. */
 function hasLevelSetByHand(namespace: Value | undefined): boolean {
   const path = fieldPath("metadata", "labels", enforceLabel);
   return decodeManagedFields(namespace ?? null).entries.some(

@@ -153,7 +153,7 @@ export function createPruneAnalyzer(sources: SessionSources, placements: Placeme
       const hook = findHookOfSameName(summary, key);
       if (hook !== undefined) {
         const { file, range } = hook;
-        // What a running hook does to an object that the upgrade keeps is the hook's own entry in the plan.
+        // If the upgrade keeps the object and runs the hook, the hook's own entry in the plan reports the effect.
         return resolvePrunedObjects(config, [object], { hook })
           .filter(({ notPrunedReason }) => notPrunedReason === undefined || hook.running === undefined)
           .map((pruned) => ({ ...pruned, file, ...(range && { range }), successor: undefined, key, source: answer.source }));
@@ -259,7 +259,7 @@ export function mergeCascadedRemovals(
   const direct = judged.objects.slice(0, removals.length);
   const cascaded = judged.objects.slice(removals.length);
   const isExpected = ({ isRehashed, leftover }: RemovedObject): boolean => isRehashed === true && leftover === undefined;
-  // An exemption is shown, since the change under review may have added it.
+  // Report a deletion that the project config exempts from data loss: the change under review may add that exemption.
   const isReported = (removal: RemovedObject): boolean => deletionLosesData(removal) || removal.dataFate?.kind === "exempt";
   return {
     objects: [...direct.filter((removal) => !isExpected(removal)), ...cascaded.filter(isReported)],

@@ -36,7 +36,7 @@ export function listSecondOwnerReads(sources: SessionSources, file: OpenFile): r
   return [...secretKeys, ...externalSecretKeys, ...(trace === undefined ? [] : [trace.helmReleaseKey])];
 }
 
-/** No Secret is read for an ExternalSecret that has already written it. */
+/** Returns the key of the Secret that an ExternalSecret newly takes over. One that it already writes is not read. */
 function findReplacedSecretKey(
   { live }: SessionSources,
   file: OpenFile,
@@ -47,7 +47,10 @@ function findReplacedSecretKey(
   return name && objectNamePattern.test(name) ? { apiVersion: "v1", kind: "Secret", namespace: key.namespace, name } : undefined;
 }
 
-/** An owner reference already tells the policy, and several ExternalSecrets can share a Secret only by merging. */
+/**
+ * Returns the key of the only ExternalSecret that writes a Secret, to read its creation policy. That is not needed if
+ * the Secret has an owner reference to it, or if several write the Secret, which they can do only by merging.
+ */
 function findWritingExternalSecretKey({ live }: SessionSources, file: OpenFile, key: ObjectKey): ObjectKey | undefined {
   const answer = key.kind === "Secret" && key.apiVersion === "v1" ? live.answer(file.target, key) : undefined;
   if (answer?.state !== "live" || findOwningExternalSecret(answer.live.object) !== undefined) return undefined;
@@ -78,7 +81,10 @@ function findReplacedSecret(sources: SessionSources, object: LocatedObject): Sna
   return key && sources.live.answer(file.target, key);
 }
 
-/** Names the HelmRelease that also upgrades a release of the helm command. It concerns the whole release, so only one object gets it. */
+/**
+ * Names a Flux HelmRelease that upgrades the same release as the helm command. Only one object of the release gets the
+ * name, so that it is reported once.
+ */
 function findUpgradingHelmRelease(sources: SessionSources, { file, summary }: LocatedObject): string | undefined {
   const trace = findHelmReleaseTrace(sources, file);
   if (trace?.objectId !== summary.id) return undefined;
@@ -103,7 +109,7 @@ function findHelmReleaseTrace(sources: SessionSources, file: OpenFile): HelmRele
   return getOrCompute(tracesByFile, file, () => sources.graph.derived(() => searchHelmReleaseTrace(sources, file), isSameJson)).get();
 }
 
-/** Flux labels every object of a release, so the first one that exists tells. */
+/** Looks for a HelmRelease's labels on the release's first live object, which is enough since Flux labels them all. */
 function searchHelmReleaseTrace({ live, documentCache }: SessionSources, file: OpenFile): HelmReleaseTrace | undefined {
   const { release } = readDeployerConfig(live, file, undefined);
   if (release === undefined) return undefined;

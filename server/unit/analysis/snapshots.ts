@@ -85,7 +85,7 @@ export interface ResolvedApplier {
 }
 
 export interface SnapshotFacts extends Pick<Snapshot, "applier" | "namespaceProblem" | "podPolicies"> {
-  /** What the snapshot takes over as it is. Each is compared by identity. */
+  /** The inputs that are copied into the snapshot unchanged. Each is compared by identity. */
   readonly plainInputs?: Pick<
     Snapshot,
     "precedesNamespace" | "definesKind" | "keepsLiveCrd" | "storageClass" | "dryRun" | "otherUnits" | "liveCrd" | "evidentControllers"
@@ -227,7 +227,10 @@ function installsChartCrd(sources: SnapshotDependencies, { file, summary }: Loca
   return crdOnUpgrade !== undefined && (hasLiveObjects(sources, file) ? crdOnUpgrade !== "skip" : isCrdInstalledByChart);
 }
 
-/** Whether the apply leaves an existing CRD of the chart's `crds/` as it is. Of the first installs, only Helm 4's server-side one does not. */
+/**
+ * Whether the apply leaves an existing CRD of the chart's `crds/` as it is. Among first installs, only a server-side
+ * install by Helm 4 overwrites it.
+ */
 function keepsLiveCrd(sources: SnapshotDependencies, { file, summary }: LocatedObject, applier: Applier, config: DeployerConfig): boolean {
   const { crdOnUpgrade, isCrdInstalledByChart = false } = file.renderFacts?.[getObjectId(summary.key)] ?? {};
   if (crdOnUpgrade === undefined || crdOnUpgrade === "replace") return false;
@@ -237,7 +240,7 @@ function keepsLiveCrd(sources: SnapshotDependencies, { file, summary }: LocatedO
   return !isAppliedOnInstall || hasLiveObjects(sources, file);
 }
 
-/** Hooks do not count, since they outlive their release. */
+/** Whether any of the file's objects is in the cluster. Hooks do not count, since they outlive their release. */
 export function hasLiveObjects({ live, documentCache }: SnapshotDependencies, file: OpenFile): boolean {
   return file.parts.some((part) =>
     documentCache.summary(part).objects.some(({ key, hook }) => hook === undefined && "live" in live.answer(file.target, key)),
@@ -373,7 +376,10 @@ function ignoreOwnersUnlessServerSide(answer: LiveLookupResult, applier: Applier
   return canIgnoreOwners ? { ...answer, state: "live" } : answer;
 }
 
-/** A simulated controller writes the status of its newest version. The API server would drop what an older CRD does not declare. */
+/**
+ * Drops the fields of a simulated status that the CRD does not declare, as the API server would. The simulation writes
+ * the status of the controller's newest version, and the CRD may be older.
+ */
 function fitSimulatedStatus(answer: LiveLookupResult, { type }: Snapshot["kind"]): LiveLookupResult {
   if (answer.state !== "live" || !isSimulated(answer)) return answer;
   const { object } = answer.live;

@@ -48,13 +48,13 @@ const correctionRuleCodes: ReadonlySet<string> = new Set([
   ...["wrong-type", "missing-merge-key", "yaml-problem", "same-object-twice", "server-set-field"],
 ]);
 
-/** Whether a finding is about the inside of a remote or packed chart, and gives its user nothing to do or to fear. */
+/** Whether a finding is about the internals of a remote or packed chart, and is neither a risk nor actionable. */
 export function isChartNoise(traced: TracedFinding): boolean {
   const { object, snapshot, finding } = traced;
   const { code, severity, managers } = finding;
   // Until the fields are traced, every source is the chart's line, even that of the user's own values.
   if (severity === "error" || object.sources.size === 1 || !isSetByRemoteOrPackedChart(traced)) return false;
-  // A new chart version drops fields as a matter of course. Within one version, only the user's values can be the cause.
+  // A new chart version is expected to drop fields. Within one version, only the user's values can be the cause.
   if (code === removesField.code) return severity === "information" && !keepsChartVersion(snapshot);
   if (severity === "hint") return true;
   return authoringRuleCodes.has(code) && managers.length === 0 && isHardCodedInChart(traced) && predict(snapshot).verdict !== "refused";
@@ -79,7 +79,9 @@ export function rewordChartFinding(traced: TracedFinding): Partial<FindingStatem
   return { ...(detail !== undefined && { detail }), ...advice };
 }
 
-/** How a dispute's advice words the edits of a remote or packed chart, whose templates the user cannot edit. */
+/**
+ * Returns how a conflict's advice words an edit of a remote or packed chart, whose templates the user cannot change.
+ */
 export function describeChartEdits(traced: TracedFinding): AdviceContext {
   const { build, object, snapshot, finding } = traced;
   if (!isSetByRemoteOrPackedChart(traced)) return {};
@@ -147,7 +149,8 @@ function isSetByRemoteOrPackedChart({ build: { release, rendering }, object: { s
   if (!origin?.isDeclaration || !source.isDeclaration || origin.file !== source.file || origin.value.start !== source.value.start)
     return false;
   if (rendering.storedValues !== "read" || source.chartValue !== undefined) return true;
-  // A value that the last release stored is located at the chart's line too, so only a template line without an action is certain.
+  // Values from the last release are located at the chart's line too, so only a template line without `{{` is certain
+  // to come from the chart.
   const { writtenBy } = source;
   return (
     writtenBy !== undefined &&
@@ -158,7 +161,7 @@ function isSetByRemoteOrPackedChart({ build: { release, rendering }, object: { s
 /** Names the object, which the chart's line does not show, and attributes the applied value to the chart. */
 function describeChartConflict(snapshot: Snapshot, { code }: Finding, conflict: FieldConflict): string | undefined {
   const { path, live, sent, managers } = conflict;
-  // The rule's own detail says more about these than two values can.
+  // For an absent value, a list or a map, keep the rule's own detail, which says more than two quoted values.
   if (live === undefined || sent === undefined || compareCollections(live, sent) !== undefined) return undefined;
   if (explainEquivalentValues(snapshot, conflict) !== undefined || findUnknownInputAffecting(snapshot, path) !== undefined)
     return undefined;
@@ -175,13 +178,16 @@ function adviseOnHardCodedField(traced: TracedFinding): Advice | undefined {
   const { build, object, snapshot, finding } = traced;
   const { code, removalResult, command, advice } = finding;
   if (!correctionRuleCodes.has(code) || advice === undefined || command !== undefined || removalResult !== undefined) return undefined;
-  // A field that the cluster's CRD lacks is cured by the chart's own `crds/`.
+  // If the cluster's CRD lacks the field and the chart's `crds/` has it, keep the advice to apply those CRDs.
   if (!isHardCodedInChart(traced) || (code === unknownField.code && adviseApplyingChartCrds(snapshot) !== undefined)) return undefined;
   const method = describeHowToPatchChart(build, object) ?? "in a local copy of the chart";
   return { advice: `The chart sets this: try another version of it, or correct it ${method}` };
 }
 
-/** Helm's own post-renderers are not advised: they are not modelled, so the finding would stay. */
+/**
+ * Says how the unit's tool can patch a chart's output. Helm's --post-renderer is never advised: it is not modelled, so
+ * the finding would stay.
+ */
 export function describeHowToPatchChart({ unit }: UnitBuild, { chartEntry }: RenderedObject): string | undefined {
   if (chartEntry !== undefined) return "with a patch in the kustomization";
   return getToolProfile(unit).charts.patchAdvice;

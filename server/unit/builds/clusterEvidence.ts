@@ -20,8 +20,9 @@ export interface UnitEvidence {
 }
 
 /**
- * How a unit stands to another. `apart`: they do not apply the same live objects. `contradicted`: the cluster shows something of the other
- * and nothing of this one. `confirmed`: it shows something that only this one has. `tied`: it tells them apart in neither way.
+ * What the cluster says about a unit compared with a rival. `apart`: they do not apply the same live objects.
+ * `contradicted`: the live objects match only the rival in some respect, and never only this unit. `confirmed`: they
+ * match only this unit in some respect. `tied`: they do not tell the two apart.
  */
 export type Rivalry = "apart" | "contradicted" | "confirmed" | "tied";
 
@@ -71,7 +72,7 @@ function isTracked({ deployer, objects }: UnitEvidence): boolean {
   return deployer !== undefined && objects.some(({ live }) => "live" in live && isTrackedBy(deployer, live.live.object));
 }
 
-/** Many units list the Namespace that they share, so it identifies none of them. */
+/** Lists a unit's objects except Namespaces, which many units share and which therefore identify none. */
 function listOwnObjects({ objects }: UnitEvidence): readonly ObjectInCluster[] {
   return objects.filter(({ value }) => stringAt(value, "kind") !== "Namespace");
 }

@@ -53,7 +53,10 @@ function judgeMissingKind(
   return mayBeInstalledFirst || (isUpgrade && rendering.storedValues === "unread") ? withoutCertainty(problem) : problem;
 }
 
-/** A string is a note. It stands for a refused read, since a role without that permission must still pass `--strict`. */
+/**
+ * Checks that an object which the deployer reads exists. If RBAC denies the read, returns a note (a string) instead of
+ * a gap, so that `--strict` still passes for such a role.
+ */
 function judgeRequiredObject(
   { key, doubt, pruners, ...location }: RequiredObject,
   { unit, file, deployer: controller }: UnitBuild,

@@ -114,7 +114,10 @@ export function toConfiguredUnits(renderedUnits: readonly RenderedUnit[], path: 
   });
 }
 
-/** A chart without objects needs a build too: its upgrade deletes the objects of the last release. So do cluster reads. */
+/**
+ * Whether a unit gets a build. A chart without objects does, since its upgrade deletes those of the last release, and
+ * so does a unit whose required objects must be read from the cluster.
+ */
 function needsBuild({ rendering, release, deployerFindings = [] }: RenderedUnit): boolean {
   return (
     rendering.refusal === undefined &&

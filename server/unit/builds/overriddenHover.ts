@@ -88,7 +88,7 @@ function findScalarEntry(node: YamlNode, offset: number): { readonly keys: reado
   return inner && { ...inner, keys: [entry.name, ...inner.keys] };
 }
 
-/** Names the field's manager below the override. */
+/** Builds the hover: the override's text, and below it the field's manager. */
 function toHover(overrideText: string, range: Range, snapshot: Snapshot, path: FieldPath): LocatedHover {
   const { live, kind } = snapshot;
   const isLive = live.state === "live" && valueAtPath(live.live.object, path, kind.type) !== undefined;

@@ -66,7 +66,10 @@ function listLiveReleaseObjects({ file, release }: UnitBuild, sources: SnapshotD
   return [...renderedObjects, ...removedObjects.map(({ key, live }) => ({ live, rendered: undefined, released: findReleased(key) }))];
 }
 
-/** A pending release fails every upgrade, and only its Secrets show that. Saved objects are not expected to include them. */
+/**
+ * Returns a gap if the release's Secrets could not be listed: only they show a pending release, which fails every
+ * upgrade. There is no gap with saved objects, which are not expected to include the Secrets.
+ */
 export function listPreflightGaps(build: UnitBuild, sources: SnapshotDependencies): readonly Gap[] {
   const { file, release, unit } = build;
   if (release === undefined || !sources.releases.isListingUnavailable(file.target, release)) return [];

@@ -216,7 +216,7 @@ export function listRenderedObjectIndexes({ rendering }: UnitBuild, file: OpenFi
 /** Returns the range of an object's declaration or patch in a file. */
 function locateObjectInFile(documentCache: Pick<DocumentCache, "summary">, file: OpenFile, { sources }: RenderedObject): Range | undefined {
   const origin = sources.get("");
-  // The line that names a chart or a remote base stands for all its objects, and the kustomization's own lens has their verdict.
+  // A line that names a chart or remote base covers many objects, whose verdict is in the kustomization's own lens.
   if (file.role.kind === "kustomization") return origin?.file === file.path && !origin?.isDeclaration ? origin?.value : undefined;
   if (origin?.file === file.path) return origin?.value;
   const sourceInFile = [...sources.values()].find((source) => source.file === file.path);
@@ -243,14 +243,19 @@ function adaptAdvice(traced: TracedFinding): Advice {
   return removalResult === undefined || context.removal === undefined ? {} : { advice: capitalize(context.removal) + removalResult };
 }
 
-/** In a patch, a values file or the line that names a remote source, deleting the line would not remove just that field. */
+/**
+ * Words the edits that the advice proposes. In a patch, a values file or the line that names a remote source, deleting
+ * the line would not remove just that field, so the removal is worded differently.
+ */
 function describeSourceEdits(traced: TracedFinding): AdviceContext {
   const { build, object, source } = traced;
   if (isInFileDeclaringObject(object, source)) return describeChartEdits(traced);
   return { ...describeChartEdits(traced), removal: source.isMerged ? "write null instead" : describeFieldRemoval(build, object, source) };
 }
 
-/** The wording that the source of a rendered field asks for. `objectIndex` is the object's position in the build. */
+/**
+ * Returns the advice wording that fits where a rendered field is set. `objectIndex` is the object's index in the build.
+ */
 export function findAdviceContext(build: UnitBuild, objectIndex: number, snapshot: Snapshot, finding: Finding): AdviceContext {
   const object = build.rendering.objects[objectIndex];
   const source = object && findNearestSource(object, finding.causePath ?? finding.path, snapshot.kind.type);

@@ -1,6 +1,6 @@
 /**
- * Reads what a chart's `lookup` asks for, from saved objects or the cluster. A chart can print an answer in any encoding, so it gets only
- * what a report would show unmasked.
+ * Reads what a chart's `lookup` asks for, from saved objects or the cluster. A chart could print the result in any
+ * encoding and so evade masking, so it gets no object that holds a secret.
  */
 
 import { stringAt, type Value } from "../../../shared/fieldpath/value.ts";
@@ -25,7 +25,10 @@ export async function readLookup(request: LookupRequest, sources: LookupSources)
   return answer !== undefined && maskSecret(answer, () => "") === answer ? answer : undefined;
 }
 
-/** Whether the cluster lacks the request's whole API version. A list without the core group "v1" is not the cluster's full one. */
+/**
+ * Whether the cluster lacks the request's whole API version. False if `apiVersions` lacks "v1", since the list is then
+ * incomplete.
+ */
 export function isUnserved(request: LookupRequest, { apiVersions = [] }: HelmCapabilities): boolean {
   if (!isWellFormed(request) || !apiVersions.includes("v1")) return false;
   return !apiVersions.some((name) => name === request.apiVersion || name === `${request.apiVersion}/${request.kind}`);

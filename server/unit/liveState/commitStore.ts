@@ -1,6 +1,6 @@
 /**
- * Holds what has been read from Git for each plain file and unit, and reads more on request.
- * Invariant: every request is answered, if only with "unreadable", so that asking until nothing is missing comes to an end.
+ * Holds what has been read from Git for each plain file and unit, and reads more on request. Invariant: every request
+ * gets an answer, even if only "unreadable", so a loop that reads until nothing is missing terminates.
  */
 
 import { getOrCompute, memoize } from "../../../shared/fieldpath/collections.ts";
@@ -17,7 +17,7 @@ import type { SessionEnvironment } from "./environment.ts";
 export interface CommitStore {
   /** Undefined until `read` has finished, and outside Git. It keeps its identity until more has been read. */
   getHistory(file: OpenFile, id: VersionedId): CommitHistory | undefined;
-  /** Whether `read` has something to do. */
+  /** Whether some of the requested history has not been read yet. */
   lacks(file: OpenFile, request: HistoryRequest): boolean;
   /** `build` is the rendering that `file` shows, if any. */
   read(file: OpenFile, request: HistoryRequest, build: RenderedUnit | undefined): Promise<void>;
@@ -39,12 +39,14 @@ interface Reading {
 interface Entry {
   readonly published: GraphInput<Reading | undefined>;
   readonly objectsByTexts: Map<string, CommittedObjects>;
-  /** The number of expiries before the last listing. */
+  /** The value of `expiryCount` when the commits were last listed. */
   listedAt: number | undefined;
   pendingRead: Promise<void> | undefined;
 }
 
-/** The sessions of one run share their workspace. The editor's workspace outlives a change of branch, so its answers expire. */
+/**
+ * Git readers, shared by all sessions of a workspace. They expire, since the editor's workspace outlives a checkout.
+ */
 const getReadersByRoot = memoize((_: SessionEnvironment["files"]) => new LRUCache<string, HistoryReader>({ max: 64, ttl: 10_000 }));
 
 const maxKeptRenders = 8;
@@ -143,7 +145,7 @@ export function createCommitStore({ graph, documentCache, config, files, openFil
   };
 }
 
-/** Git prints all of a unit's files for each version. */
+/** Limits the commits per read, since Git prints all of a unit's files for each. */
 const maxVersionsPerRead = 6;
 
 async function continueReading(reading: Reading, { versions, origins }: HistoryRequest): Promise<Reading> {

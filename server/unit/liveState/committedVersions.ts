@@ -24,14 +24,14 @@ export interface VersionSource {
   readonly root: string;
   /** The current texts of its files in the repository. */
   readonly texts: ReadonlyMap<string, string>;
-  /** Whether a version is so cheap that all are read at once. */
+  /** Whether to read all commits at once, which is cheap for a plain file, instead of only the requested ones. */
   readonly readsAllVersions: boolean;
   readonly isPinned: boolean;
   /** `trackedFiles`: those that the last commit has. Returns `unreadableObjects` once the source has used up its limits. */
   readVersion(texts: ReadonlyMap<string, string>, trackedFiles: ReadonlySet<string>): Promise<CommittedObjects>;
 }
 
-/** A commit is parsed in one go, which would take too long for a larger file. */
+/** The largest file whose history is read. Each version is parsed without yielding to the event loop. */
 const maxFileLength = 200_000;
 const maxParsedLength = 4 * maxFileLength;
 
@@ -93,7 +93,7 @@ export function createUnitSource(build: RenderedUnit, objectsByTexts: Map<string
     readsAllVersions: false,
     isPinned: build.isPinned === true,
     async readVersion(committedTexts, trackedFiles) {
-      // A render cannot do without a file that is on disk, so one that was added later is emptied.
+      // A render falls back to the disk, so a file that was added after this commit is replaced by an empty text.
       const texts = new Map([...[...trackedFiles].map((file): [string, string] => [file, ""]), ...committedTexts]);
       const key = createHash("sha256")
         .update(JSON.stringify([...texts]))
@@ -110,7 +110,7 @@ export function createUnitSource(build: RenderedUnit, objectsByTexts: Map<string
   };
 }
 
-/** Subcharts are taken from the disk, where they match today's Chart.yaml. */
+/** Whether a commit's charts have today's dependencies. That matters because subcharts are always read from disk. */
 function hasSameDependencies(texts: ReadonlyMap<string, string>, currentTexts: ReadonlyMap<string, string>): boolean {
   const readDependencies = (text = ""): string | undefined => text.split(/^(?=\w)/m).find((entry) => entry.startsWith("dependencies:"));
   const chartFiles = [...texts.keys()].filter((file) => path.basename(file) === "Chart.yaml");

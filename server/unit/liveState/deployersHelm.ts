@@ -13,7 +13,7 @@ type FindDeployersHelm = (
   cluster: Cluster | undefined,
 ) => Promise<DeployersHelm | undefined>;
 
-/** Each keystroke renders again, and all Applications ask for the same objects. */
+/** Reads are cached for `maxAgeMs`, since each keystroke renders again and all Applications read the same objects. */
 const [maxAgeMs, timeoutMs] = [300_000, 10_000];
 
 export function createDeployersHelmFinder(files: Pick<WorkspaceFiles, "findSavedLiveObject">): FindDeployersHelm {

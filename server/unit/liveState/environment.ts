@@ -1,4 +1,4 @@
-/** What every part of a session can rely on: its options, the graph, the clock, the open files and the way to a cluster. */
+/** What all parts of a session share: its options, the graph, the clock, the open files and cluster access. */
 
 import { createGraph, type GraphInput, type IncrementalGraph } from "../../io/caching/graph.ts";
 import { createDocumentCache, type DocumentCache } from "../openFiles/documentCache.ts";

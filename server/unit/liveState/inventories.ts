@@ -149,7 +149,10 @@ export function createInventoryLookup(environment: SessionEnvironment, live: Liv
   };
 }
 
-/** A role that is limited to some kinds always has this gap, so it has a cause of its own that can be accepted. */
+/**
+ * Describes the kinds that could not be listed. A role that is limited to some kinds always has this gap, so it gets
+ * its own cause, which the user can put out of scope.
+ */
 function describeUnlistedKinds(kinds: readonly string[], hasFailedRequest: boolean): NotCheckedReason {
   const subject = `objects of the ${pluralize(kinds.length, "kind", "kinds")} ${formatList(kinds)}`;
   if (hasFailedRequest) return { cause: "unreachable", reason: `${subject} could not be listed`, nextStep: provideReleaseHint };

@@ -26,7 +26,7 @@ import {
   mergeIntoCachedAnswer,
 } from "./liveAnswers.ts";
 
-/** Without a reason, each of thousands of evictions would create an exception with a stack trace. */
+/** One shared abort reason. Without it, each of thousands of evictions would create an exception with a stack trace. */
 const evictionReason = new DOMException("The live object is no longer needed", "AbortError");
 
 export interface LiveObjectCache {

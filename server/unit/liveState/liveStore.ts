@@ -18,7 +18,7 @@ import type { KindSchemaResolver } from "./kinds.ts";
 import { addNoSavedObjectNote, decodeSavedObject } from "./liveAnswers.ts";
 import { createLiveObjectCache, type LiveObjectCache } from "./liveReads.ts";
 
-/** The methods of the cache read no object that is saved in a file. */
+/** An object that is saved in a file is never fetched or watched. */
 export interface LiveObjectStore extends LiveObjectCache {
   answer(target: ClusterTarget, key: ObjectKey): LiveLookupResult;
   /** The namespace in which the object was not found; undefined if it exists, its state is unknown, or it is cluster-scoped. */

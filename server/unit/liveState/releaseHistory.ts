@@ -10,7 +10,7 @@ export function summarizeRevisions(revisions: readonly ReleaseRevision[] | undef
   if (revisions === undefined) return {};
   const [latest, deployed] = [revisions.at(-1), revisions.findLast(({ status }) => status === "deployed")];
   if (latest === undefined || latest.status === "uninstalled") return { releaseHistory: "none" };
-  // Helm drops the oldest revisions, which may have failed too.
+  // The history is flawless only if it starts at revision 1: Helm drops old revisions, which may have failed.
   const isFlawless = revisions.every(
     ({ number, status }, index) => number === index + 1 && (status === "deployed" || status === "superseded"),
   );

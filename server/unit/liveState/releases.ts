@@ -45,7 +45,10 @@ export interface HelmReleaseStore {
    * the release since.
    */
   findLast(target: ClusterTarget, release: TrackingOwner | undefined): LastHelmRelease | undefined;
-  /** Whether a manifest is known to be this release's. One that the user supplied may be another's, which its live objects then show. */
+  /**
+   * Whether a manifest is known to be this release's. For one that the user supplied, its live objects' annotations
+   * decide.
+   */
   isManifestOf(target: ClusterTarget, release: TrackingOwner | undefined, manifest: LastHelmRelease): boolean;
   /** Returns the deployer configuration with the upgrade flags and the last release of the object added. */
   complete(config: DeployerConfig, object: ClusterObjectKey): DeployerConfig;
@@ -205,7 +208,10 @@ export function findHelmReleaseOfObject(snapshot: Snapshot): ReadableHelmRelease
   };
 }
 
-/** Only the last manifest shows whether an object without the release's annotations belongs to it. */
+/**
+ * Returns the unit's release if it exists, so that its manifest can be read. Only that shows whether an object without
+ * the release's annotations belongs to it.
+ */
 function findExistingReleaseOfUnit({ policy, releaseHistory = "none" }: Snapshot): HelmRelease | undefined {
   const { name, namespace } = policy?.release ?? {};
   return releaseHistory === "none" || name === undefined || namespace === undefined ? undefined : { name, namespace };

@@ -219,7 +219,7 @@ function replaceLastValidParses(
   if (!hasSameElements(file.parts, updatedDocuments)) file.parts = updatedDocuments;
 }
 
-/** Whether the live object of this name is read, in a file of this role. It may then show that the object is a hook. */
+/** Whether an object is looked up in the cluster. That includes possible hooks, which the live object may confirm. */
 export function isComparedWithLive(object: ObjectSummary, role: FileRole): boolean {
   return role.kind === "manifest" && object.namelessReason === undefined;
 }
@@ -272,12 +272,12 @@ function summarizeObject(object: ManifestObject): ObjectSummary {
   };
 }
 
-/** The ID of a namespace in `ObjectSummary.providedIds`. */
+/** The ID of a namespace in `ObjectSummary.definedNamespaceAndKindIds`. */
 export function toNamespaceId(name: string): string {
   return `namespace ${name}`;
 }
 
-/** The ID of a kind in `ObjectSummary.providedIds`. */
+/** The ID of a kind in `ObjectSummary.definedNamespaceAndKindIds`. */
 export function toKindId(apiVersion: string, kind: string): string {
   return `kind ${apiVersion} ${kind}`;
 }

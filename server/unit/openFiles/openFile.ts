@@ -39,7 +39,9 @@ export interface YamlDocument {
   printedValue?: Value | undefined;
   /** A summary of the content, which outlives the cached parse. */
   summary?: DocumentSummary | undefined;
-  /** The links of each object. Set when a batch run drops the parse early, so that relating the objects needs no second one. */
+  /**
+   * Each object's references. Kept when a batch run drops the parse early, so that resolving them needs no new parse.
+   */
   links?: readonly ManifestLinks[];
 }
 

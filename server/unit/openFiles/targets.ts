@@ -120,7 +120,7 @@ export const getTargetId: (target: ClusterTarget) => string = memoize(({ kubecon
   return [kubeconfig ?? "", context ?? "", namespace ?? "", choiceOrigin].join("\n");
 });
 
-/** The target's cluster alone. Memoized, so that its ID is too. */
+/** Returns the target without its namespace. Memoized, so that the memoized `getTargetId` gets the same object. */
 export const withoutNamespace: (target: ClusterTarget) => ClusterTarget = memoize(({ kubeconfig, context }) => ({
   kubeconfig,
   context,
@@ -139,7 +139,7 @@ const getObjectIdsOf = memoize((target: ClusterTarget) =>
   memoize((key: ObjectKey) => `${getTargetId(target)}\n${getVersionedId(key)}` as ClusterObjectId),
 );
 
-/** The key of a Namespace. It keeps its identity, since all objects in the namespace ask for its ID. */
+/** Returns the key of a Namespace. It is cached, so that the memoized ID is shared by all objects in the namespace. */
 export function getNamespaceKey(name: string): ObjectKey {
   return getOrCompute(namespaceKeysByName, name, () => ({ apiVersion: "v1", kind: "Namespace", namespace: undefined, name }));
 }

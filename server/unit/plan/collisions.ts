@@ -1,4 +1,4 @@
-/** Reports an object that is sent while its predecessor still holds an exclusive key. */
+/** Reports an object that is applied while its predecessor still holds something exclusive, such as a node port. */
 import { getOrCompute, groupByEachKey } from "../../../shared/fieldpath/collections.ts";
 import { asMap, listAt, stringAt, type Value } from "../../../shared/fieldpath/value.ts";
 import { readObjectKey } from "../../../shared/manifest/objectKey.ts";
@@ -64,7 +64,7 @@ export async function findCollisions(
         .map((removal) => ({ live: removal.getLive() ?? null, removal }));
     const listed = await Promise.all(
       (rivalsByKind.get(key.kind) ?? []).map(async (resource) => {
-        // Node ports belong to the whole cluster, but the role may be for one namespace.
+        // Node ports are unique across the cluster, so list all namespaces first. RBAC may allow only the object's own.
         const everywhere = key.kind === "Service" ? await list(object, resource) : [];
         return everywhere.length > 0 ? everywhere : list(object, resource, key.namespace);
       }),
@@ -81,7 +81,7 @@ export async function findCollisions(
     const found = (await list(object, ingressClasses)).find((one) => (className ? readObjectKey(one).name === className : isDefault(one)));
     if (found !== undefined) return stringAt(found, "spec", "controller")?.startsWith("k8s.io/") === true;
     const annotationNames = [...asMap(object.getStep().facts.annotations ?? null).keys()];
-    // F5's controller has the same class name, and no such webhook.
+    // F5's NGINX controller uses the same class name as ingress-nginx, but has no webhook that refuses duplicates.
     if (className === undefined || annotationNames.some((name) => /^nginx\.(?:org|com)\//.test(name))) return false;
     return className.includes("nginx") || annotationNames.some((name) => name.startsWith("nginx.ingress."));
   }
@@ -89,7 +89,7 @@ export async function findCollisions(
   async function check(object: LinkedObject): Promise<Collision | readonly never[]> {
     const { planned, key, getLive, getManifest } = object;
     if (!rivalsByKind.has(key.kind) || planned.action === "unchanged" || planned.removal !== undefined) return [];
-    // A webhook may have accepted the overlap of two objects that exist.
+    // Skip an existing Ingress or autoscaler: its webhook may already have accepted the overlap.
     if (key.kind !== "Service" && getLive() !== undefined) return [];
     const heldIds = new Set(listKeyIds(getLive()));
     for (const exclusive of listExclusiveKeys(getManifest(), key.namespace)) {
@@ -106,11 +106,13 @@ export async function findCollisions(
       const isSimulated = source.from === "cluster" && source.isSimulated === true;
       const isElsewhere =
         holder.removal === undefined && (holderKey.namespace ?? key.namespace) !== key.namespace && key.kind === "Service";
-      // A Service of another namespace may be another team's, so deleting it is not advised. A base stands in for all clusters.
+      // A Service in another namespace may be another team's, so deleting it is not advised. In a simulation it may
+      // even be in another cluster, so nothing is reported.
       if (isElsewhere && key.namespace !== undefined) return isSimulated ? [] : reportTakenPort(unit, object, exclusive, holderKey);
-      // A person may sync with pruning, and without a cluster nothing shows that it is kubectl that applies the files.
+      // The failure is not certain if a user may sync with pruning, or if kubectl is only assumed because there is no
+      // cluster.
       const isCertain = webhook === undefined && (isDeleted || (!prunesOnRequest && (keepsInventory || !isSimulated)));
-      // A controller restores an object that is deleted before the commit arrives.
+      // Do not advise a manual delete if a controller deploys the object: it would restore it until the commit arrives.
       const isRestored = unit.deployer !== undefined && isDeleted;
       const args = ["delete", formatResourceArgument({ live: decodeLiveObject(holder.live) })];
       const line = isSimulated ? undefined : composeKubectlCommand({ source, namespace: holderKey.namespace }, args);
@@ -132,9 +134,9 @@ export async function findCollisions(
   return [...copies, ...(await Promise.all(objects.map(check))).flat()];
 }
 
-/** Reports a Service that asks for a node port which another one of the unit has and keeps, or asks for earlier. */
+/** Reports a Service that asks for a node port which another Service of the unit keeps, or asks for first. */
 function findCopiedNodePorts(unit: ApplyUnit, objects: readonly LinkedObject[]): readonly Collision[] {
-  // Without a cluster, plain files may be alternatives.
+  // Without a cluster, two plain manifests may be alternatives that are never applied together.
   const mayBeAlternative = ({ source }: LinkedObject) => unit.source.kind === "files" && source?.from === "cluster" && source.isSimulated;
   const services = objects.filter((object) => object.key.kind === "Service" && !mayBeAlternative(object));
   const changed = services.filter(({ planned }) => planned.action === "create" || planned.action === "update");

@@ -1,4 +1,6 @@
-/** Reports a pod that needs what its own apply creates only after waiting for that pod, or deletes before it. */
+/**
+ * Reports a pod that needs an object which the same apply creates only after waiting for that pod, or deletes first.
+ */
 
 import { groupByEachKey } from "../../../shared/fieldpath/collections.ts";
 import { stringAt } from "../../../shared/fieldpath/value.ts";
@@ -25,7 +27,8 @@ export async function findEarlyReferences(
   async function isMissingNow(reference: LinkedReference, { file, planned, key, getStep }: LinkedObject): Promise<boolean> {
     const { apiVersion, kind, namespace, name } = reference;
     const isMade = key.kind !== kind;
-    // The base of a change has neither hooks nor what controllers make.
+    // A simulated cluster has no hooks and no objects that controllers create, so assume that only a first apply lacks
+    // them.
     if (links.context === undefined && (isMade || getStep().role === "hook")) return isFirstApply;
     const answer = await fetchOnce(live, file.target, isMade ? { apiVersion, kind, namespace, name } : planned.object);
     return answer.state === "absent" || listOffers(getUpToDateLiveObject(answer) ?? null).some((offer) => !satisfies(offer, reference));

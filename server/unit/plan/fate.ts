@@ -17,7 +17,7 @@ export function isCertainFailure(object: PlannedObject): boolean {
   return object.action === "fail" && !object.isFailureWaived && !isDeferred(object);
 }
 
-/** Records what a run does with an object. Only a change can wait, and one that waits already keeps its cause. */
+/** Records what a run does with an object. Only a change can be deferred, and a deferred one keeps its first cause. */
 export function withFate(object: PlannedObject, fate: Fate | undefined): PlannedObject {
   if (fate === undefined) return object;
   if (fate.cause === "in-sync") return leaveAlone(object);

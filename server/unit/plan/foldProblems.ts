@@ -1,4 +1,6 @@
-/** Shows one cause as one problem. This is for people: the plans, the counts and the JSON report keep every finding. */
+/**
+ * Merges the findings that share a cause, for display. The plans, the counts and the JSON report keep every finding.
+ */
 
 import { groupBy } from "../../../shared/fieldpath/collections.ts";
 import { composeFindingHeadline, composeMessageWithCommand, rewordFinding } from "../../../shared/ownership/finding.ts";
@@ -12,8 +14,9 @@ import { findRestatedLosses, getSubject, isCertainLoss, listLostObjects, losesDa
 type Output = "editor" | "annotations" | "terminal";
 
 /**
- * Folds the deletions at one location into the gravest, whatever their units. Except in the terminal, so are the findings there that say
- * the same of several objects of a unit. The others become its related information.
+ * Folds the deletions at one location into the most serious one, whatever their units. Except in the terminal, also
+ * folds the findings at one location that say the same about several objects of a unit. The folded findings become
+ * related information.
  */
 export function foldProblems(plans: readonly Plan[], output: Output = "editor"): readonly Plan[] {
   function getCauseKey(finding: ObjectFinding<PlanFinding>): unknown {
@@ -87,13 +90,13 @@ function foldOthers(
   others: readonly ObjectFinding<PlanFinding>[],
   plan: Plan,
 ): ObjectFinding<PlanFinding> {
-  // A reinstall is about the objects of its release, so its HelmRelease is not one more.
+  // A reinstall finding is on the HelmRelease but about its release's objects, so it does not count as another object.
   const count = others.filter(({ code }) => code !== reinstallsRelease.code).length;
   const notes = [...(first.notes ?? []), ...(count === 0 ? [] : [`It also affects ${formatCount(count, "more object")}`])];
   return { ...rewordFinding(first, { notes }), related: [...first.related, ...others.map((other) => toRelated(first, other, plan))] };
 }
 
-/** `plan` is that of `first`, which can show a place only in its own files. */
+/** Turns `other` into related information of `first`. `plan` is that of `first`, and can locate only its own files. */
 function toRelated(
   first: ObjectFinding<PlanFinding>,
   other: ObjectFinding<PlanFinding>,

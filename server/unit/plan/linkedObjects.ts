@@ -120,7 +120,10 @@ interface FieldQuery {
   readonly objectRange: Range;
 }
 
-/** Few references get a finding, so a field's document is parsed only when its place is read. The site holds nothing of the session. */
+/**
+ * Creates a site that parses its document only when its location is read, since few references get a finding. The site
+ * keeps no reference to the session.
+ */
 function locateLazily(file: Omit<FieldSite, "path" | "range" | "value">, document: DocumentText, query: FieldQuery): FieldSite {
   let place: Pick<FieldSite, "path" | "range" | "value"> | undefined;
   function findPlace({ objectIndex, pointer, type, objectRange }: FieldQuery): NonNullable<typeof place> {

@@ -1,4 +1,7 @@
-/** The parts of a change that no action of a plan stands for. While there is one, no report or view says that nothing changes. */
+/**
+ * Describes the parts of a change that no plan action covers, such as a changed file that was not checked. While there
+ * is one, no report or view says that nothing changes.
+ */
 import { formatCount, formatList, formatObjectKey } from "../../../shared/ownership/words.ts";
 import type { ChangedFile } from "../types/changedFiles.ts";
 import type { Plan, UnappliedChange } from "../types/plan.ts";

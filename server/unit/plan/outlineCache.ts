@@ -25,7 +25,7 @@ export function recallOutline(
   return outline !== undefined && outline.analysis === analysis && !outline.locatedObjects.some(getDryRun) ? outline.objects : undefined;
 }
 
-/** Call only for a document of which nothing is skipped, since a reason for skipping may quote a line number. */
+/** Call only for a document with no skipped parts, since a reason for skipping may quote a line number that moves. */
 export function rememberOutline(document: YamlDocument, outline: DocumentOutline): void {
   if (outline.objects.every(({ verified }) => verified === undefined)) outlinesByDocument.set(document, outline);
 }

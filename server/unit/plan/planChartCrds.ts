@@ -74,7 +74,9 @@ export function planChartCrds(
   });
 }
 
-/** `versions` is an atomic list, so what the file lacks there is removed. */
+/**
+ * Whether the chart's CRD changes the live spec. `versions` is atomic, so a field that only the live one has counts.
+ */
 function hasOtherSpec(crd: Value, live: Value): boolean {
   const [spec = null, liveSpec] = [crd, live].map((object) => valueAt(object, "spec"));
   return !isSatisfiedByLive(spec, liveSpec) || !isSatisfiedByLive(valueAt(liveSpec, "versions") ?? null, valueAt(spec, "versions"));

@@ -22,7 +22,8 @@ export function planDeletions(
   if (removals === undefined) return {};
   const objects = planRemovedObjects(context, appliedFile, removals, texts, options);
   const outcomes = removals.gaps.length === 0 ? [] : context.analysis.getFileAnalysis(appliedFile).flatMap((document) => document.outcomes);
-  // If no object could be checked, the plan already says so. A refusal does not count: it concerns one kind, which may be out of scope.
+  // If no object could be checked, the plan already says so and needs no deletion gap. An RBAC denial does not count:
+  // it concerns one kind, which may be out of scope.
   const isNothingChecked =
     outcomes.length > 0 && outcomes.every((outcome) => outcome?.notChecked !== undefined && outcome.notChecked.cause !== "not-permitted");
   if (isNothingChecked) return { objects };
@@ -43,7 +44,7 @@ export function planRemovedObjects(
   options: PlanOptions,
 ): readonly PlannedObject[] {
   const expectedRemovals = new Set(removals.expected);
-  // The status names lost data, so an outline needs those findings too.
+  // The status item names lost data, so keep those findings even with `objectFindings: false`.
   const reported = new Set(removals.objects.filter((removal) => options.objectFindings !== false || deletionLosesData(removal)));
   const filesByPath = new Map(
     [...new Set([...reported].map(({ file }) => file))].map((file) => [file, fileAt(file, texts.get(file) ?? "")]),

@@ -72,7 +72,7 @@ export function planFile(
     if (cachedObjects !== undefined) return [];
     const [locatedObjects, firstIndex] = [analysis.listObjects(file, yamlDocument), objects.length];
     const allFindings = locateDocumentFindings(analyzedDocuments[document], yamlDocument, document);
-    // A loss of data is part of the verdict, so an outline has it too.
+    // Data loss is part of the verdict, so keep those findings even in an outline, which drops all others.
     const findings = isOutline ? allFindings.filter(losesData) : allFindings;
     const skipReasons = listSkippedDocuments(sources, file, yamlDocument, undefined);
     const skipReasonsByOffset = new Map(skipReasons.map((skipReason) => [skipReason.range.start, skipReason]));
@@ -112,7 +112,7 @@ export function planFile(
   };
 }
 
-/** A cluster would have supplied the schemas, and the base of a change does not. */
+/** Notes the new objects without a schema in a simulated cluster. A real cluster would have supplied their CRDs. */
 function noteMissingSchemas(objects: readonly PlannedObject[]): readonly string[] {
   const kinds = objects.flatMap(({ object, action, schemaSource, live }) => {
     const isSimulated = live !== undefined && "source" in live && live.source.from === "cluster" && live.source.isSimulated;

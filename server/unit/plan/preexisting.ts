@@ -1,4 +1,7 @@
-/** The warnings and notes that the base of a change has too. Errors and data loss always count, and so does what the apply changes. */
+/**
+ * Marks the warnings and notes that the base of a change has too. Errors, data loss and findings about what the apply
+ * changes always count as new.
+ */
 import { groupBy } from "../../../shared/fieldpath/collections.ts";
 import { printPath } from "../../../shared/fieldpath/printPath.ts";
 import { rewordFinding } from "../../../shared/ownership/finding.ts";
@@ -10,7 +13,10 @@ import type { Plan } from "../types/plan.ts";
 import { losesData } from "./dataLoss.ts";
 import { listFindings } from "./summary.ts";
 
-/** The notes on an unused file and on an ignored option are never old, since they tell why the apply does not do what the files suggest. */
+/**
+ * Whether a finding can be marked as preexisting. The notes on an unused file and on an ignored option cannot, since
+ * they explain why the apply does not do what the files suggest.
+ */
 export function mayBePreexisting({ code, severity, dataLoss, verdict }: PlanFinding): boolean {
   if (code === deployerOption.code && verdict === "note" && severity === "information") return false;
   return (severity === "warning" || severity === "information") && dataLoss !== true && verdict !== "fails" && code !== unusedFile.code;
@@ -24,7 +30,7 @@ function identifyAcrossRevisions({ code, object, path, detail }: PlanFinding): s
   return JSON.stringify([code, object?.kind, object?.namespace, object?.name, printPath(path), detail.replace(positionPattern, "")]);
 }
 
-/** `basePlan` applies the base to itself, or to the cluster of `plan`. */
+/** `basePlan` is the plan of the base, against the cluster simulated from it or against the same cluster as `plan`. */
 export function markPreexisting(plan: Plan, basePlan: Plan): Plan {
   const formerKeys = new Set(listFindings([basePlan]).map(identifyAcrossRevisions));
   function mark<F extends PlanFinding>(finding: F, isApplied: boolean): F {
@@ -44,8 +50,8 @@ export function markPreexisting(plan: Plan, basePlan: Plan): Plan {
 }
 
 /**
- * Finds the errors that the base has as errors too. One that names no object is told from its like by its file. If the changes add another
- * of the same, it is not known which is new, so none is old.
+ * Finds the errors that the base has too. An error without an object is matched by its file as well. If the head has
+ * more identical errors than the base, it is unknown which are new, so none counts as old.
  */
 export function findOldErrors(plan: Plan, basePlan: Plan, base: Revision): ReadonlySet<PlanFinding> {
   const isError = (finding: PlanFinding): boolean => finding.severity === "error" && !losesData(finding);

@@ -1,4 +1,7 @@
-/** Relates the objects of one unit to each other. It reports what the order of the apply breaks, and keeps the links for the commit. */
+/**
+ * Checks a unit's objects against each other: reports what the apply order breaks, and keeps their references for the
+ * checks across units.
+ */
 
 import { groupBy } from "../../../shared/fieldpath/collections.ts";
 import {

@@ -34,12 +34,12 @@ export function runUnit(unit: PredictedUnit, hold?: Hold): PredictedUnit {
   const controller = unit.unit.deployer;
   if (unit.isSetAside) return unit;
   const { run, decidesByComparison: isCompared } = findDeployer({ controller }) ?? {};
-  // A unit that is compared has run with its prediction, if there was a rendering to compare.
+  // A unit whose deployer decides by comparison (Argo CD) already ran during its prediction, unless it failed to build.
   if (isCompared && hold === undefined) return decision === undefined ? runFailedBuild(unit) : unit;
   const settings = hold?.settings ?? deployment?.settings;
   if (settings === undefined) return unit;
   const steps = new Map(unit.objects.map((object) => [object, toStep(object)]));
-  // A file that is planned by itself has its deployer's decision, but is not the whole of what that deployer runs.
+  // A file that is planned alone is only part of its unit, so use its deployer's decision only if nothing starts.
   const fileDecision = run === undefined && startsNothing(decision) && decision?.cause !== "unchanged" ? decision : undefined;
   const obstacle = hold ? { ...hold.decision, ...(isCompared && { verdict: "blocked" as const }) } : fileDecision;
   const result = obstacle
@@ -47,7 +47,7 @@ export function runUnit(unit: PredictedUnit, hold?: Hold): PredictedUnit {
     : run?.({ controller, commit: controller?.commit, decision }, { ...describeUnit(unit, steps), failsToBuild: willUnitFail(unit) });
   if (result === undefined) return unit;
   const { objects, findings } = recordRun(unit, steps, result, settings);
-  // Why nothing starts comes first, and replaces what was said of an apply that starts.
+  // If nothing starts, the reason comes first, and replaces the earlier `deferredApply` findings.
   const allFindings = startsNothing(result.decision)
     ? [...findings, ...unit.findings.filter(({ code }) => code !== deferredApply.code)]
     : [...unit.findings, ...findings];
@@ -59,7 +59,9 @@ export function isDecidedByComparison({ deployers }: OpenFile): boolean {
   return deployers.length === 1 && findDeployer({ controller: deployers[0] })?.decidesByComparison === true;
 }
 
-/** What the plan does not show of its unit. `hasAllObjects`: whether it has every object that the unit sends. */
+/**
+ * The facts about a unit that its plan lacks. `hasAllObjects`: whether the plan has every object that the unit sends.
+ */
 export type UnitFacts = Pick<UnitSteps, "hasAllObjects" | "assumesHelmEnabled" | "editedHooks">;
 
 /** What Argo CD reads from the unit's session. */
@@ -69,7 +71,10 @@ interface ComparisonInputs extends UnitFacts, Pick<UnitSteps, "now"> {
   getLiveObject(key: ObjectKey): Value | undefined;
 }
 
-/** Runs an Application while its live objects are at hand. Its comparison does not see what a removed object has deployed. */
+/**
+ * Runs an Argo CD Application while its live objects are available. Objects that are deleted by cascade are left out,
+ * since its diff does not include them.
+ */
 export function runComparedUnit(unit: PredictedUnit, { config, settings, getLiveObject, ...facts }: ComparisonInputs): PredictedUnit {
   const comparedObjects = unit.objects.filter(({ removal }) => removal?.owner === undefined);
   const steps = new Map(comparedObjects.map((object) => [object, toStep(object, getLiveObject)]));
@@ -142,7 +147,7 @@ function recordRun(unit: PredictedUnit, steps: Steps, run: UnitRun, settings: Ru
   return { objects, findings };
 }
 
-/** A hook is predicted as a new object, so its states are no diff of the existing one. */
+/** Marks an object as a hook. It was predicted as a new object, so its states are dropped: they are not a real diff. */
 function toHook(object: PlannedObject, action: PlannedObject["action"] | undefined, isSent: boolean): PlannedObject {
   if (object.action === "fail")
     return { ...object, hook: { isCounted: true }, ...(isSent && action === "replace" && { isDeletedFirst: true }) };

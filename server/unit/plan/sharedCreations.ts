@@ -16,7 +16,7 @@ export function createDuplicateCreationCheck(getFileConfig: (file: string) => Ru
   function checkObject(plannedObject: PlannedObject, unit: string, environment: string | undefined): PlannedObject {
     const { live, object, file } = plannedObject;
     if (live?.state !== "absent" || live.source.from !== "cluster") return plannedObject;
-    // The base of a change stands in for all clusters.
+    // A simulated cluster has one context for all environments, so tell clusters apart by the environment's name.
     const cluster = live.source.isSimulated ? environment : live.source.context;
     const id = `${cluster}\n${getObjectId(getStoredKey(plannedObject))}`;
     const creator = creatorByObjectId.get(id) ?? unit;

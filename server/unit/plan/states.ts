@@ -26,7 +26,9 @@ export function predictBeforeAfterStates(snapshot: Snapshot, locate: BeforeAfter
   };
 }
 
-/** A simulated base holds the same placeholder if the change leaves the value alone. A random value is new all the same. */
+/**
+ * Whether a placeholder is unchanged from the simulated base. A random value changes even if its placeholder does not.
+ */
 function isAsInBase(snapshot: Snapshot, path: FieldPath): boolean {
   return isSimulated(snapshot.live) && !differsFromLive(snapshot, path) && findUnknownInputAffecting(snapshot, path) !== randomInputName;
 }

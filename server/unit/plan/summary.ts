@@ -33,7 +33,7 @@ export interface Summary {
 
 const actionsByUrgency: readonly PlanAction[] = ["fail", "delete", "replace", "update", "create", "notChecked", "unchanged", "outOfScope"];
 
-/** The only source of a tick, of "no change" and of "no findings". */
+/** Summarizes plans. Every check mark, "no change" and "no findings" in a report or view comes from this result. */
 export function summarize(plans: readonly Plan[]): Summary {
   const counts = countActions(plans);
   const outcome = actionsByUrgency.find((action) => counts[action] > 0) ?? "notChecked";

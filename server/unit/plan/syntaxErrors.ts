@@ -14,7 +14,7 @@ export function locateSyntaxError({ kind, text, problems }: ManifestDocument, do
   return { message: problem.message, range: { start: documentStart + start, end: documentStart + end } };
 }
 
-/** An error at the end of the text is shown on the last line that has any. */
+/** Locates the line at an offset, or the last non-blank line before it, as for an error at the end of the text. */
 function findWrittenLine(text: string, offset: number): Range {
   const lineEnd = text.indexOf("\n", offset);
   const textUpToEnd = (lineEnd < 0 ? text : text.slice(0, lineEnd)).trimEnd();
@@ -22,7 +22,7 @@ function findWrittenLine(text: string, offset: number): Range {
   return { start: textUpToEnd.length - line.length, end: textUpToEnd.length };
 }
 
-/** `line` counts from 0. No setting lowers the finding, as none keeps the command line from reporting the error. */
+/** `line` is zero-based. Severity settings are ignored, since the command line always reports a syntax error too. */
 export function createSyntaxFinding(file: string, { message, range }: LocatedSyntaxError, line: number): UnitFinding | undefined {
   const statement = { verdict: "fails", detail: `line ${line + 1} does not parse (${message})`, advice: "Correct its syntax" } as const;
   return createUnitFinding({ rule: buildFails, file, range, ...statement }, { levels: {}, ignores: [] });

@@ -38,7 +38,8 @@ export function wordFinding<F extends Finding>(object: PlannedObject, finding: F
   const { handover } = object;
   // The other unit gives the object up in this commit, so the two do not compete for it.
   if (handover?.role === "arrives" && finding.code === sharedObject.code) return undefined;
-  // Keeping the predecessor would keep the collision, whose finding names the deletion.
+  // Drop the deletion finding of a renamed or colliding object: its advice to keep the object would keep the collision,
+  // and the collision's finding already names the deletion.
   if ((handover?.role === "renamed" || object.collides) && finding.code === removesObject.code) return undefined;
   const worded = wordByFate(object, finding, levels);
   if (worded === undefined || handover?.role !== "leaves") return worded;
@@ -69,7 +70,7 @@ function wordByFate<F extends Finding>(
       return finding.code === ignoredEdit.code ? undefined : finding;
     case "in-sync":
       if (!verdictsOfChanges.includes(finding.verdict)) return finding.severity === "error" ? deferAsWarning(finding) : finding;
-      // The finding about a hidden edit of a list says what its sync overwrites.
+      // Drop a finding that an `ignoredEdit` finding repeats: that one already says what a later sync overwrites.
       if (findings.some(({ code, advice }) => code === ignoredEdit.code && advice === finding.advice)) return undefined;
       return comparison?.hasIgnoredEdit ? defer(finding) : undefined;
     case "sync-stopped":

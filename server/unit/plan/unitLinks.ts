@@ -1,6 +1,7 @@
 /**
- * Reads what a unit's objects need and offer, before and after the apply. The cluster is asked only for the target of a new reference that
- * the unit does not offer itself. An answer that is refused counts as unseen, and is no gap.
+ * Reads which objects a unit's objects refer to and which they provide, before and after the apply. The cluster is
+ * asked only for the target of a new reference that the unit does not provide itself. If that read is denied, the
+ * target counts as unknown, which is not a gap.
  */
 
 import { groupBy } from "../../../shared/fieldpath/collections.ts";
@@ -61,7 +62,8 @@ export async function readUnitLinks(objects: readonly LinkedObject[], live: Live
     if (!isNew || id === bootstrapSourceId || isCreatedHere || readIds.add(id).size > maxTargetReads) return reference;
     const answer = await fetchOnce(live, file.target, key);
     const [offer] = listOffers(getUpToDateLiveObject(answer) ?? null);
-    // A real cluster has more than the base of a change.
+    // Absence from a simulated cluster proves nothing, since a real one also has objects that are not in the
+    // repository.
     const isAbsent = answer.state === "absent" && !isSimulated(answer);
     if (offer ? !satisfies(offer, reference) : isAbsent || user === "flux") isOpen = true;
     return offer ? { ...reference, live: offer } : isAbsent ? { ...reference, live: "absent" } : reference;

@@ -34,7 +34,9 @@ export function groupUnitsByVerdict(plans: readonly Plan[]): readonly { readonly
   });
 }
 
-/** "Syncs" would read as an all-clear beside a warning that the sync may fail. */
+/**
+ * Returns the verdict, but not "syncs" beside a warning that the sync may fail, where it would read as an all-clear.
+ */
 function refineVerdict(plan: Plan): keyof typeof labelByVerdict | undefined {
   if (plan.decision?.verdict !== "syncs") return plan.decision?.verdict;
   if (listFindings([plan]).some(({ verdict, operation }) => verdict === "possiblyFails" && operation === "Sync")) return "may-block";

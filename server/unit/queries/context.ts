@@ -58,7 +58,7 @@ export function createQueryContext(options: QueriesOptions): QueryContext {
   }
 
   async function analyzeWithoutWaiting(uri: string, isTypingFinished: boolean): Promise<OpenFile | undefined> {
-    // Each step of the clock would make a long batch run check all its results again.
+    // Do not advance the clock in a batch run, since each step would make it check all its results again.
     if (!isBatch) updateClock();
     const file = openFiles.get(uri);
     if (file !== undefined) await analyzeFile(file, isTypingFinished);

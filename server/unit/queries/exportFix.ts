@@ -1,4 +1,7 @@
-/** The first quick fix of an export from a cluster. It covers the whole file, since one object that is left over fails the next apply. */
+/**
+ * The quick fix that turns an exported live object into a manifest. It covers the whole file, since one object that
+ * keeps its server-set fields fails the next apply.
+ */
 import { type Range, rangesTouch } from "../../../shared/manifest/model.ts";
 import { formatCount } from "../../../shared/ownership/words.ts";
 import { exportFixLink, maxTitleLength, removeServerSetFields } from "../../checks/fixes/public.ts";
@@ -8,7 +11,10 @@ import type { UnownedFieldRemoval } from "../types/unowned.ts";
 import type { QueryContext } from "./context.ts";
 import { planRemovalInOpenFile } from "./unowned.ts";
 
-/** Editors ask for fixes whenever the cursor moves. For a longer export, the command that opens a diff comes first. */
+/**
+ * The longest export that gets this quick fix, which editors request whenever the cursor moves. A longer one has only
+ * the command that opens a diff.
+ */
 export const maxExportLength = 300_000;
 
 /** Puts the fix before the `fixes` of a range, if it resolves one of the range's `findings` and does more than they do. */
@@ -21,7 +27,7 @@ export async function addExportFix(
 ): Promise<readonly FileFix[]> {
   const isInRange = (finding: ObjectFinding<FileFinding>): boolean => rangesTouch(finding.range, range);
   if (file.text.length > maxExportLength || !findings.some(isInRange)) return fixes;
-  // A timestamp in a pod template comes from a generator, not from an export.
+  // Require a server-set field directly under `metadata`. A timestamp in a pod template comes from a generator instead.
   if (!findings.some(({ code, path }) => removeServerSetFields.findingCodes.includes(code) && path.length === 2)) return fixes;
   const removal = await planRemovalInOpenFile(context, file, { keepsManualEdits: true });
   const { isExportedLiveObject, edits, furtherFiles = [], copies, version } = removal;

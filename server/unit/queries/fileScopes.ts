@@ -29,14 +29,15 @@ export async function withWholeUnit<T>(scope: FixScope, use: ScopeUser<T>): Prom
   const ownBuild = { context, file: build.file, build };
   if (!context.builds.isPartial(build.file) && !build.rendering.hasPendingEdits) return readAndUse(ownBuild, use);
   const { rendering } = await build.renderEdited({ texts: collectUnrenderedTexts(context, build), trace: "fields" });
-  // The file's own build knows its earlier texts, by which a merge tells the user's changes from those of others.
+  // Prefer the file's own build: it keeps the earlier texts, which a merge needs to tell the user's changes from
+  // others'.
   const isWhole = rendering.objects.length === build.rendering.objects.length && !build.rendering.hasPendingEdits;
   return isWhole ? readAndUse(ownBuild, use) : withRendering(context, file, { ...build, rendering, omittedObjectCount: 0 }, use);
 }
 
 /**
- * Like `withWholeUnit`, but a manifest that a kustomization only lists stands for that kustomization. An option of the apply, such as force,
- * acts on the other files too. A deployer takes no such option.
+ * Like `withWholeUnit`, but for a manifest that a kustomization lists unchanged, uses that whole kustomization, since
+ * an apply option such as force affects its other files too. A file with a deployer has no such options.
  */
 export async function withWholeApply<T>(scope: FixScope, use: ScopeUser<T>): Promise<T> {
   const { context, file, build } = scope;

@@ -35,7 +35,7 @@ export async function planKeepLiveRewrites(
   build: UnitBuild | undefined,
   pathTexts: readonly string[],
 ): Promise<readonly FileRewrite[]> {
-  // A suppressed finding does not make an edit safe to undo.
+  // Use `findManualEdits` and not the findings: suppressing a finding does not make a manual edit safe to overwrite.
   const editedObjects = listObjects(analysis, file).filter((object) => {
     const snapshot = analysis.getSnapshot(object);
     return snapshot !== undefined && (pathTexts.length > 0 || findManualEdits(snapshot).length > 0);

@@ -1,4 +1,4 @@
-/** What the edits that are tried by rendering share: the unit to edit, its open texts, and the edits of its files. */
+/** Helpers for the fixes that are verified by rendering: the unit to edit, its open texts, and its file edits. */
 
 import type { Snapshot } from "../../../shared/ownership/snapshot.ts";
 import { computeTextEdits } from "../../checks/fixes/public.ts";

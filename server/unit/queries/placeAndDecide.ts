@@ -9,7 +9,10 @@ import { isDecidedByComparison, runComparedUnit, type UnitFacts } from "../plan/
 import type { Plan, PredictedUnit } from "../types/plan.ts";
 import type { QueryContext } from "./context.ts";
 
-/** Adds the results of the target and decide stages. `appliedFile` is the build or manifest whose deployer applies the plan's unit. */
+/**
+ * Adds the unit's placement and its deployer's decision to the plan. `appliedFile` is the build or manifest whose
+ * deployer applies the plan's unit.
+ */
 export function placeAndDecide(
   { sources }: QueryContext,
   plan: Plan,

@@ -1,6 +1,6 @@
 /**
- * The quick fixes that edit a deployer's own object so that it settles. They are tried by rendering the unit, which happens only for the
- * findings that fixes are asked for, and never for a hover or a diagnostic.
+ * The quick fixes that edit a deployer's own object so that a field no longer stays OutOfSync. They are verified by
+ * rendering the unit, which happens only when fixes are requested, and never for a hover or a diagnostic.
  */
 
 import { getOrCompute, memoize } from "../../../shared/fieldpath/collections.ts";
@@ -55,13 +55,15 @@ function listUnsettledFindings({ context: { analysis, builds }, file, build }: F
   });
 }
 
-/** That resolution adds an ignore rule itself, where the field needs one. */
+/**
+ * Whether the finding has a "leave" resolution. That adds an ignore rule itself if needed, so no fix is offered here.
+ */
 function canLeaveToOwner(snapshot: Snapshot, finding: FileFinding): boolean {
   const dispute = findDispute(snapshot, finding);
   return dispute !== undefined && listProposals(dispute, "leave").length > 0;
 }
 
-/** Editors ask for quick fixes whenever the cursor moves. */
+/** Caches searches per rendering, since editors ask for quick fixes whenever the cursor moves. */
 const getSearchCache = memoize((_rendering: Rendering) => new Map<string, Promise<readonly ControllerFix[]>>());
 
 async function searchFixes(scope: FixScope, { snapshot, field }: UnsettledFinding): Promise<readonly ControllerFix[]> {

@@ -19,7 +19,7 @@ export function listShownFindings(
   decidedPlans?: ReadonlyMap<UnitBuild, Plan>,
 ): readonly ObjectFinding<FileFinding>[] {
   function checkForceAdvice(findings: readonly ObjectFinding<FileFinding>[], appliedFile: OpenFile): readonly ObjectFinding<FileFinding>[] {
-    // A long overlay is analyzed only for a file whose advice may depend on it.
+    // Analyzing a long overlay is costly, so skip it unless some finding advises force.
     if (findings.every(({ adviceWithoutForce }) => adviceWithoutForce === undefined)) return findings;
     const damage = findForceDamage(listObjectFindings(analysis, appliedFile));
     return findings.map((finding) => withSafeAdvice(finding, damage));

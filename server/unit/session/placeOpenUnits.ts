@@ -1,6 +1,7 @@
 /**
- * Asks the service whether an open overlay that fails here is another cluster's, so that the editor decides as the command line does. That
- * plans its rivals, so it happens in the background, once, and only for an overlay that shares its failing objects' files with others.
+ * Asks the service whether an open overlay that fails here is for another cluster, so that the editor decides as the
+ * command line does. The service must plan the rival overlays for that, so it is asked once, in the background, and
+ * only if the failing objects come from files that other units share.
  */
 
 import { readTextFile } from "../../io/files/public.ts";
@@ -56,7 +57,7 @@ export function createOpenUnitPlacer({ sources, builds, analysis }: AnalyzedFile
       const isAnswered = question?.targetId === targetId;
       if (isAnswered && (placement?.runsHere !== false || question.diskState === diskState)) return question.done;
       if (!isAnswered && placement !== undefined) return;
-      // The overlay of a shared file is chosen among its candidates instead.
+      // Skip a file that several overlays share: `chooseOverlayByCluster` picks its overlay from the candidates.
       const ownFile = builds.listSourceFiles(buildFile).find((file) => {
         const build = builds.getBuild(file);
         return build?.file === buildFile && build.listOtherUnitNamesUsing(file.path ?? "").length === 0;

@@ -32,10 +32,12 @@ export async function fetchPodPolicies(
     for (const [index, summary] of documentCache.summary(document).objects.entries()) {
       const name = findPodNamespace(sources, file, summary);
       if (name === undefined) continue;
-      // A batch run reads a namespace's policies once. To ask whether a further file needs them would analyze it before they arrive.
+      // A batch run reads a namespace's policies once. If they are requested already, just wait for them: checking
+      // whether this file needs them would analyze it before they arrive.
       if (sources.isBatch && requestedIds.has(toNamespaceId(name))) names.add(name);
       if (names.has(name) && !mayDependOnServerVersion(document.text)) continue;
-      // Helm's hooks are not looked up. Any other workload shows by its answer whether the cluster may be asked.
+      // Skip an object whose lookup reached no cluster, since access may be off. Hooks are never looked up, so keep
+      // them.
       const answer = live.stored(file.target, summary.key);
       if (!("source" in answer || ("state" in answer && summary.hook !== undefined))) continue;
       if (analysis.getDocumentAnalysis(file, document).outcomes[index]?.verdict === "unchanged") continue;
@@ -58,7 +60,7 @@ export async function fetchPodPolicies(
   ]);
 }
 
-/** Each refusal is an entry in the audit log, and the lists are optional. */
+/** Stop listing after this many denials: each is an entry in the audit log, and the lists are optional. */
 const maxRefusals = 2;
 
 /**
@@ -73,7 +75,7 @@ export function sharePodPolicyReads(cluster: Cluster): Cluster {
     ...cluster,
     async get(target, key, signal) {
       if (key.kind !== "Namespace" || key.apiVersion !== "v1") return cluster.get(target, key, signal);
-      // `save` files each answer under the namespace of its request, even for a cluster-wide object.
+      // The ID includes the namespace, since `save` stores even a cluster-scoped object under its request's namespace.
       const id = JSON.stringify([target.kubeconfig, target.context, key.namespace ?? target.namespace, key.name]);
       const earlier = await namespacesById.get(id);
       if (earlier?.state === "live") return earlier;

@@ -28,7 +28,7 @@ export interface PollScheduler {
   setVisible(uris: readonly string[]): void;
   /** Whether an editor shows the file, or a source of this build. */
   isVisible(file: OpenFile): boolean;
-  /** A CRD can change without any object changing. */
+  /** Reads the schemas of the visible kinds again, since a CRD can change without any object changing. */
   revalidateVisibleSchemas(): void;
   /** Requests the file's own objects without waiting for them, in a batch run. Returns false if none needed a read. */
   startReads(file: OpenFile): boolean;
@@ -94,7 +94,7 @@ export function createPollScheduler(
     for (const key of dueKeys) void live.fetch(file.target, key);
     isLargeBatch ??= openFiles.listAll().reduce((count, { parts }) => count + parts.length, 0) > maxBatchDocuments;
     if (isLargeBatch && isFirstParse && file.rendered === undefined) {
-      // The parse would not last until all files have their live objects, so a file that needs no read is analyzed now.
+      // The parse would be evicted before all files have their live objects, so analyze now if no read is needed.
       if (dueKeys.length === 0) analysis.getFileAnalysis(file);
       // A parse that is dropped at once costs the garbage collector far less than one that is evicted later.
       documentCache.dropParses(file);

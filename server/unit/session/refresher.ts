@@ -7,7 +7,7 @@ import type { OpenFile } from "../openFiles/openFile.ts";
 import { type ClusterObjectKey, getClusterObjectId } from "../openFiles/targets.ts";
 import { maxLiveAgeMs } from "./pollScheduler.ts";
 
-/** A scan also renders the units of the open files. */
+/** Rereads the disk and the cluster. Each disk scan also renders the units of the open files. */
 export interface Refresher extends DiskScanner {
   /** Renders once typing has paused. */
   scheduleRender(): void;

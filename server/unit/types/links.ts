@@ -1,4 +1,6 @@
-/** What a unit's objects need and offer. It outlives the unit's session, so that the references of a whole commit can be resolved. */
+/**
+ * What a unit's objects refer to and provide. It outlives the unit's session, to resolve references across a commit.
+ */
 import type { FieldPath } from "../../../shared/fieldpath/pathElement.ts";
 import type { Range } from "../../../shared/manifest/model.ts";
 import type { Offer, Reference } from "../../../shared/ownership/references.ts";
@@ -11,7 +13,7 @@ export interface UnitLinks {
   readonly objects: ReadonlyMap<ObjectKey, ObjectLinks>;
   /** Whether the unit has a finding or may get one, depending on the other units. */
   readonly isOpen: boolean;
-  /** The context that was read; undefined for the base of a change. */
+  /** The kubeconfig context that was read: "" for saved objects, and undefined for a simulated cluster. */
   readonly context: string | undefined;
 }
 
@@ -21,7 +23,9 @@ export interface ObjectLinks {
   readonly offers: readonly Offer[];
   /** What exists now, if the apply takes any of it away. `site` is the field that changes, or the successor's name. */
   readonly formerOffers: readonly (Offer & { readonly site: FieldSite })[];
-  /** For an object that changes, see `listRequestedNames`. A replicated object asks for its own name. */
+  /**
+   * For an object that changes, see `listRequestedNames`. A replicated object lists its own name, since copies get it.
+   */
   readonly requestedNames: readonly string[];
 }
 

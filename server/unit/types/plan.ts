@@ -264,7 +264,7 @@ export interface PlannedObject extends SourceLocation, Partial<ObjectOutcome> {
   /** When the action happens, and why. Absent if it simply happens now. */
   readonly fate?: Fate | undefined;
   readonly handover?: Handover;
-  /** Set for an object and its predecessor that hold one exclusive key. */
+  /** Set for an object and its predecessor that both claim something exclusive, such as a node port. */
   readonly collides?: true;
   /** Set for an object that the unit no longer has. `owner`: the object whose deletion takes it along. */
   readonly removal?: {
@@ -404,7 +404,7 @@ export interface UnitFilter {
 export interface FileAccountRequest {
   /** The plans of the change, with their scope applied. */
   readonly plans: readonly Plan[];
-  /** Whether the run answers for a file even if none of its units reads it. */
+  /** Whether the run reports on this changed file even if none of its units reads it. */
   isInScope(file: string): boolean;
   /** The causes that are out of scope, besides those of `.field-ownership.yaml`. */
   readonly accepted?: readonly string[] | undefined;
@@ -434,8 +434,9 @@ export interface OwnershipService {
     options?: UnitFilter & { readonly only?: ApplyUnit | undefined; readonly whole?: boolean },
   ): Promise<readonly ApplyUnit[]>;
   /**
-   * Plans the units on all cores, and the units that they declare in turn. `cache` supplies and keeps their predictions. With `onlyUnitId`,
-   * the options and the result are those of that unit, and the others are its commit.
+   * Plans the units concurrently, and the units that they declare in turn. `cache` supplies and keeps their
+   * predictions. With `onlyUnitId`, only that unit gets the options and is reported, and the others are predicted only
+   * for their effect on it.
    */
   analyze(
     units: readonly ApplyUnit[],

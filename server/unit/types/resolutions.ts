@@ -11,7 +11,7 @@ import type { FileEdits } from "./fileEdits.ts";
 export interface ResolutionRequest {
   /** `all`: every resolution of each field. `needed`: only those that the advice states or that are chosen. */
   readonly tries: "all" | "needed";
-  /** The intent to put into the recipe. `recommended` leaves the field open if nothing is. */
+  /** The intent to put into the recipe. With `recommended`, the field stays open if no resolution is recommended. */
   choose(finding: Finding & { readonly object: ObjectKey }): Intent | "recommended" | undefined;
   /** Whether a unit with this many disputed fields is tried. By default each is. */
   readonly admits?: (unitId: string, disputeCount: number) => boolean;

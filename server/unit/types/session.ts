@@ -172,7 +172,10 @@ export interface UnitPlanner {
   readonly listLiveObjects: ListLiveObjects;
   /** Reads one object from the cluster of a file. */
   fetchLiveObject(file: string, key: ObjectKey): Promise<LiveLookupResult>;
-  /** Holds back the search of all kinds for a release's objects, until the returned function is called. `readRelease` makes it needless. */
+  /**
+   * Pauses the search of all kinds for a release's objects until the returned function is called. After `readRelease`,
+   * that search is not needed.
+   */
   pauseReleaseSearches(): () => void;
   /** Like `SessionHost.waitForLiveReads`, for all files of a unit. */
   waitForAllLiveReads(uris: readonly string[]): Promise<void>;

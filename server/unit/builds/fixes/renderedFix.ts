@@ -80,7 +80,10 @@ export function listValueChanges(before: Value | undefined, after: Value | undef
   return createChange([before, after].some(isCollection));
 }
 
-/** Changed in place, the items would swap their fields, and a patch that selects them by name would go wrong. */
+/**
+ * Whether a named list item changes its index. Editing such a list index by index would swap the items' fields, and
+ * break a patch that selects them by name.
+ */
 function movesNamedItem(before: ValueList, after: ValueList): boolean {
   const oldNames = before.map((item) => stringAt(item, "name"));
   const knownNames = new Set(oldNames);

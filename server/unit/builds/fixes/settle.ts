@@ -1,6 +1,6 @@
 /**
- * Ends a lasting difference by editing the deployer's own object: it then asks the server, or ignores the field.
- * Invariant: an edit is returned only if the unit renders the same objects with it, and the difference is gone.
+ * Fixes a field that stays OutOfSync by editing the deployer's own object, so that it diffs server-side or ignores the
+ * field. Invariant: an edit is returned only if the unit renders the same objects with it, and the difference is gone.
  */
 import { equalValues } from "../../../../shared/fieldpath/compare.ts";
 import type { FieldPath } from "../../../../shared/fieldpath/pathElement.ts";

@@ -20,7 +20,7 @@ import { writeFixAsOverlayPatch } from "./overlayPatch.ts";
 import { type OverlayOrValuesEdit, type RenderedObjectFix, toRenderedObjectFix } from "./renderedFix.ts";
 import { writeFixAsChartValues } from "./valuesOverride.ts";
 
-/** Limited because all findings that come from the chart alone are shown on the chart's version line. */
+/** Limits the findings that get fixes, because all findings from a remote chart share its version line. */
 const maxFindingsPerRange = 20;
 
 /** One of the files that a build is made from. */

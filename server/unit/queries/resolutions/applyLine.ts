@@ -1,4 +1,4 @@
-/** The whole command of a forced apply, for the units that kubectl applies by themselves. Other tools get only their option. */
+/** Composes the full command of a forced apply for a unit that kubectl applies. Other tools get only an option name. */
 
 import path from "node:path";
 import { composeForcedKubectlApply, type SavedFile } from "../../../checks/fixes/public.ts";
@@ -6,7 +6,7 @@ import type { ApplyOption } from "../../../checks/resolutions/public.ts";
 import { describeFileForCommand } from "../../analysis/fileFixes.ts";
 import type { FixScope } from "../leaveFields.ts";
 
-/** The scope's file is the one that is applied. The command reads the files from the disk. */
+/** `scope.file` is the applied manifest or rendering. The command reads the saved files, not the editor's texts. */
 export function composeApplyLine(scope: FixScope, options: readonly ApplyOption[]): string | undefined {
   if (options.length === 0 || options.some(({ kind }) => kind !== "force")) return undefined;
   const savedFile = describeFileForCommand(scope.context.analysis, scope.file, findSource(scope));

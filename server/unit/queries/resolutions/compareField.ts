@@ -39,7 +39,7 @@ export async function compareField(context: QueryContext, file: OpenFile, focus:
   return { title: toSanitizedLine(`Compare ${formatShortFieldPath(path)}`), diffs };
 }
 
-/** An older text of a Secret may not be masked, so it has no base here. */
+/** Prints the last applied value. Undefined for a Secret, since its older text may not be masked. */
 function printBase({ snapshot, field: { path }, authorship }: Dispute): string | undefined {
   const { object } = snapshot;
   if (authorship.changedBy === "unknown" || object.kind === "Secret" || object.hasMaskedValues) return undefined;

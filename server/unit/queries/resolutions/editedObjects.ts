@@ -1,4 +1,4 @@
-/** Finds what edits that are not written yet make of a unit's objects. */
+/** Simulates a unit's objects as they would be after edits that are not written yet. */
 
 import { groupBy } from "../../../../shared/fieldpath/collections.ts";
 import { equalValues } from "../../../../shared/fieldpath/compare.ts";

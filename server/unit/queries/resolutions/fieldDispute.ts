@@ -33,7 +33,10 @@ export async function findDisputeInApply(context: QueryContext, file: OpenFile, 
   return undefined;
 }
 
-/** The plan of the user's changes names a unit without the folder that an open file may add, so the name only ranks the units. */
+/**
+ * Sorts the file's scopes by how well they match the unit name. An exact match is not required: the plan of the user's
+ * changes says "apps" where an open file may say "apps (clusters/prod)".
+ */
 function rankScopes(context: QueryContext, file: OpenFile, { unitName }: ReviewFocus): readonly FixScope[] {
   const getRank = ({ build }: FixScope): number => {
     if (build?.name === unitName) return 0;

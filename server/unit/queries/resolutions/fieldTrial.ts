@@ -12,7 +12,7 @@ import { type ResolvedDispute, resolveDispute } from "./resolveDispute.ts";
 
 export interface TriedField extends ContestedField, Pick<DisputeReport, "resolutions"> {}
 
-/** Editors ask for quick fixes whenever the cursor moves. A trial holds while the texts that it edits are the same. */
+/** Caches trials while their texts are unchanged, since editors ask for quick fixes whenever the cursor moves. */
 const trialsByDispute = new WeakMap<Dispute, { readonly inputs: readonly unknown[]; readonly result: Promise<ResolvedDispute> }>();
 
 /** Undefined if the field is no longer contested, or while its files are half typed or have changed during the trial. */

@@ -38,7 +38,10 @@ const remarksByNextApply: Readonly<Record<NextApply, string | undefined>> = {
   contested: "comes up again at their next write",
 };
 
-/** What a resolution does to its own field, or with a command to its object, and what it destroys anywhere. The rest depends on the other choices, and is shown with them. */
+/**
+ * Lists what a resolution does to its own field (to its whole object, if it has a command), and what it destroys
+ * anywhere. Other effects depend on the other choices, and are shown with those.
+ */
 export function listRemarks(finding: ObjectFinding<PlanFinding>, resolution: Resolution): readonly string[] {
   const { commands, effects } = resolution;
   const paths = finding.fields ?? [finding.path];

@@ -104,7 +104,7 @@ async function tryIntent(
 
 function isSafeToRecommend(result: PassedProposal): boolean {
   if (result.trial.destroysOthersData || result.choice.hasSideEffects) return false;
-  // The evidence shows that the old deployer is gone, and not that what it left is unwanted.
+  // For a take-over, the evidence shows that the old deployer is gone, but not that the fields it left are unwanted.
   const consequences =
     result.choice.proposal.intent === "take-over" ? result.trial.preview.effects.flatMap((effect) => effect.consequences) : [];
   return !consequences.some(({ category, change }) => change?.after === undefined && ["data", "permissions", "traffic"].includes(category));
@@ -129,7 +129,7 @@ function describeDispute({
   const showsValues =
     (kind === "conflict" || kind === "overwrite") && !isCollection(live) && !isCollection(sent) && !isInjectedValue(snapshot, field);
   const name = formatFieldPaths(kind === "extra" ? leftovers : [field]);
-  // A controller's value moves all the time, and a random one with each rendering.
+  // Leave out of the fingerprint a value that a controller keeps rewriting, and one that differs with each rendering.
   const stableValues = [habit === "rewrites" ? null : live, findUnknownInputAffecting(snapshot, path) === undefined ? sent : null];
   return {
     kind,
@@ -140,7 +140,7 @@ function describeDispute({
   };
 }
 
-/** Prints the advice again if the trials have taught more than the proposals knew: that one fails or is risky, or which edit of a chart works. */
+/** Rewords the advice if the trials found that a proposal fails or is risky, or found the chart edit that works. */
 function adviseAgain(
   { object, dispute, finding }: UnitDispute,
   passed: ReadonlyMap<Intent, PassedProposal>,

@@ -14,7 +14,7 @@ export function createScopePlanContext(context: QueryContext): PlanContext {
   return { analysis, sources, fileAt: (path, text) => findSourceFile(context, path, text), getDryRun: () => undefined };
 }
 
-/** The scope's file is the one that is applied. */
+/** `scope.file` is the applied manifest or rendering, not one of its source files. */
 export function planScope({ context, file, build }: FixScope, options: PlanOptions): PlanFragment {
   const planContext = createScopePlanContext(context);
   return build ? planUnitRendering(planContext, build, options) : planFile(planContext, file, options);

@@ -62,8 +62,9 @@ export const noSteps: Steps = { files: [], commands: new Map(), options: [] };
 export interface TriedChoice extends WrittenChoice, Pick<Outcome, "nextApply" | "laterEdit"> {}
 
 /**
- * With `coversWholeApply`, the effects also have the objects that the apply changes in any case, and a conflict without a choice stays open.
- * Otherwise force takes every conflict, as it does if the one resolution is carried out alone. The choices build on `earlier`.
+ * With `coversWholeApply`, the effects include the objects that the apply changes anyway, and a conflict without a
+ * choice stays open. Without it, force takes every conflict, as it would if this resolution were carried out alone. The
+ * choices build on the `earlier` steps.
  */
 export async function tryChoices(
   unitObjects: readonly UnitObject[],
@@ -191,7 +192,10 @@ function readNamespace({ live }: Snapshot): string | undefined {
   return stringAt(getUpToDateLiveObject(live), "metadata", "namespace");
 }
 
-/** What only this deployer holds changes with any apply of the file, and is no effect of a resolution. */
+/**
+ * Whether another manager owns the field. One that only this deployer owns changes with any apply of the file, so its
+ * loss is not an effect of a resolution.
+ */
 function isHeldByOthers({ live, applier }: Snapshot, path: FieldPath): boolean {
   const entries = live.state === "live" ? live.live.managedFields : [];
   return entries.some((entry) => hasAtOrBelow(entry.fields, path) && !(applier.decided && isCurrentEntry(applier, entry)));

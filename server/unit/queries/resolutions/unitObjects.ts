@@ -11,7 +11,7 @@ import type { ObjectFinding, PlanFinding } from "../../types/findings.ts";
 import type { PlannedObject } from "../../types/plan.ts";
 import type { FixScope } from "../leaveFields.ts";
 
-/** The planned objects of one plain file or rendering. The scope's file is the one that is applied. */
+/** The planned objects of one plain file or rendering. `scope.file` is the applied manifest or rendering. */
 export interface PlannedScope {
   readonly scope: FixScope;
   readonly objects: readonly PlannedObject[];

@@ -57,7 +57,10 @@ function readChoice({ choices }: ReviewRequest, target: UnitDispute, options: Li
   return isInScope(target, options) ? "recommended" : undefined;
 }
 
-/** Running the command is the user's choice to leave others' fields to them, and to keep their items in the file's lists. */
+/**
+ * Chooses an intent without asking. By running the command, the user has chosen to leave other managers' fields to
+ * them, and to keep the items that they added to the file's lists.
+ */
 function chooseWithoutReview({ dispute }: UnitDispute, row: LocatedUnownedField | undefined): Intent | undefined {
   if (row?.isSafeToRemove) return "leave";
   const { kind, field, authorship, habit } = dispute;

@@ -1,4 +1,4 @@
-/** What files and their objects are after edits that are not written yet. */
+/** Computes the texts and objects that result from edits that are not written yet. */
 
 import { applyEdits, computeSpanningEdit } from "../../../../shared/manifest/applyEdits.ts";
 import { splitDocuments } from "../../../../shared/manifest/documents.ts";
@@ -58,7 +58,7 @@ export async function renderScope(scope: FixScope, texts: TextsByPath): Promise<
     : keepSameObjects(build, edited);
 }
 
-/** The command line may ask for only some of a unit's objects. */
+/** Limits the edited rendering to the build's objects, since the command line may ask for only some of a unit's. */
 function keepSameObjects(build: UnitBuild, edited: RenderedUnit): RenderedUnit {
   const { objects } = build.rendering;
   if (objects.length >= edited.rendering.objects.length) return edited;

@@ -37,7 +37,10 @@ function listObjectsFromFile({ context, file, build }: FixScope): readonly Locat
 export interface LineRemovalOptions extends Omit<RemoveUnownedFieldsOptions, "offset"> {
   /** The objects to clean up. Absent: all that the file contributes to. */
   readonly objects?: readonly LocatedObject[] | undefined;
-  /** An open template lists the fields that it prints. A whole unit lists each field once, at its value. */
+  /**
+   * Also lists the fields that an open template prints. Without this, each field is listed once, where its value is
+   * set.
+   */
   readonly includesTemplateLines?: true;
   /** The IDs of the fields that only their resolutions may edit. They are listed, but not removed. */
   readonly disputedIds?: ReadonlySet<string>;
@@ -174,7 +177,8 @@ function planObjectFieldRemoval(
     if (needsRendering(target, field, refusalReasonByPath.has(path), fieldEditor.overlaysSharingFile.length > 0)) {
       const ownedField = { path, managers: field.owners };
       const isKeptWriting = keepsWritingField(snapshot, ownedField);
-      // For a controller's field, the reason is about deleting the line, which is not what is done here.
+      // For a controller's field, `field.reason` is about deleting the line. The edit here is another, so name the
+      // owner.
       const reason = isKeptWriting ? `set by ${formatOwnerNames(snapshot, field.owners)}` : field.reason;
       const pendingRow = { ...row, reason, state: "unticked", isSafeToRemove: field.state === "ticked" || isKeptWriting } as const;
       if (!disputedIds?.has(id)) pending.push({ ...target, row: pendingRow, field: ownedField });

@@ -34,14 +34,17 @@ import {
 import { leavePendingFields } from "./pendingFields.ts";
 import { judgeApply } from "./verdict.ts";
 
-/** The scope's file is the one that is applied: a plain manifest, or the rendered text of its build. The verdict is about all its objects. */
+/**
+ * `scope.file` is the applied file: a plain manifest, or a build's rendered text. The verdict covers all its objects.
+ */
 export async function planUnitRemoval(scope: FixScope, options: LineRemovalOptions): Promise<UnitRemoval> {
   const objects = listScopeObjects(scope);
   const allDisputes = selectDisputes(objects, options);
   const disputes = allDisputes.length > maxDisputes ? [] : allDisputes;
   const lineRemovals = listLineRemovals(scope, { ...options, disputedIds: new Set(disputes.map(getDisputedFieldId)) });
   const { isExportedLiveObject, problems } = mergeLineRemovals(lineRemovals);
-  // An export does not apply until it is cleaned, whichever of its fields the user starts from.
+  // An export fails to apply until all its unowned fields are removed, so remove them even if the review is of one
+  // field.
   const removesFields = options.review?.focus === undefined || isExportedLiveObject;
   const removal = { ...(await removeFields(scope, removesFields ? lineRemovals : [], options)), problems };
   if (problems.includes(unparsedMessage)) return removal;

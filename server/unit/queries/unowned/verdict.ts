@@ -1,7 +1,7 @@
 /**
- * Says what the next apply does once a removal is written, by analyzing the edited file or rendering.
- * Invariant: the apply "will succeed" only if `summarize` calls the plan of the edited unit conclusive, with its deletions and its
- * deployer's run. The obstacles only word the other cases, and can only take that verdict away.
+ * Says what the next apply does once a removal is written, by analyzing the edited file or rendering. Invariant: the
+ * apply "will succeed" only if `summarize` finds the edited unit's plan conclusive, including its deletions and its
+ * deployer's run. `Obstacles` only explain the other outcomes, and never lead to that verdict.
  */
 
 import type { Finding, FindingVerdict } from "../../../../shared/ownership/finding.ts";
@@ -43,7 +43,10 @@ interface SimulatedApply {
 
 type SnapshotFinder = (object: LocatedObject) => Snapshot | undefined;
 
-/** The scope's file is the one that is applied. `options` word those of the steps, and `effects` are what their trial has found. */
+/**
+ * `scope.file` is the applied manifest or rendering. `options` describe the apply options of `steps`, and `effects` are
+ * the results of their trial.
+ */
 export async function judgeApply(
   scope: FixScope,
   steps: Steps,
@@ -68,7 +71,7 @@ function listDestructiveEffects(effects: readonly ObjectEffects[]): readonly str
   );
 }
 
-/** Also a renamed object counts, although the plan reports its loss at its successor. */
+/** Lists the deletions that lose data, including a renamed object's, which the plan reports on its successor. */
 function listLostObjects({ context, file }: FixScope): readonly string[] {
   const removals = context.sources.pruning.getRemovals(file)?.objects ?? [];
   const losses = removals.filter((removal) => removal.notPrunedReason === undefined && deletionLosesData(removal));

@@ -81,8 +81,9 @@ export function guessChartValueEdits(chartField: ChartField): readonly EditedTex
 }
 
 /**
- * The value that sets the field, or a list or map around it. Only rendering shows whether a template takes 0, false or "" for "not set", and
- * whether a key is gone once the user's file lacks it, or needs a null against the chart's default.
+ * Guesses writes to the chart value that is traced to the field, or to a list or map around it. Only rendering shows
+ * whether a template treats 0, false or "" as unset, and whether deleting a key is enough or a null must override the
+ * chart's default.
  */
 function listTracedWrites({ object, fixedObject, change, type }: ProbedField): readonly Guess[] {
   const fieldKeys = toKeyPath(object.value, findExistingPathPrefix(object.value, change.path, type), type) ?? [];
@@ -100,7 +101,7 @@ function listTracedWrites({ object, fixedObject, change, type }: ProbedField): r
   });
 }
 
-/** A map that Helm merges from several files has no source of its own, but its entries lead to it. */
+/** Infers the chart value of a map from its entries, since a map that Helm merges from several files has no source. */
 function inferMapValue(
   { value, sources }: RenderedObject,
   keys: KeyPath,
@@ -112,7 +113,7 @@ function inferMapValue(
   return undefined;
 }
 
-/** Helm merges maps but replaces lists. */
+/** Lists the writes that turn `before` into `after`: key by key for maps, which Helm merges, and whole for lists. */
 function listDifferingValues(before: Value | undefined, after: Value | undefined, keys: KeyPath): Guess {
   if (before !== undefined && after !== undefined && equalValues(before, after)) return [];
   if (!isMap(before) || !isMap(after)) return [{ keys, value: after ?? (isList(before) ? [] : undefined) }];
@@ -165,7 +166,7 @@ function listWritesByName(field: ProbedField): readonly Guess[] {
   });
 }
 
-/** The likeliest come first. */
+/** Lists the chart values whose key contains `name`, the likeliest first. */
 function listKeysNamedLike({ unit, object, probe, valuesByKey }: ProbedField, name: string): readonly (readonly string[])[] {
   const objectName = stringAt(object.value, "metadata", "name") ?? "";
   // A chart with several workloads has a section for each, which is usually named like the object.

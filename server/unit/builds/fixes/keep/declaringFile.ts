@@ -26,7 +26,7 @@ export function listDeclaringFileEdits(
   if (origin === undefined || fileText === undefined || origin.isDeclaration || object.chartEntry !== undefined) return [];
   if (release !== undefined && (release.remote !== undefined || !isWithin(origin.file, release.chart))) return [];
   const rendered = valueAtPath(object.value, change.path, type);
-  // A release with values of its own may be one of several, and the others did not ask for a new field.
+  // Do not add a field to the template if the release has its own values: other releases may share the chart.
   if (rendered === undefined && (release?.values.length ?? 0) > 0) return [];
 
   const { text, restoreActions } = release === undefined ? { text: fileText, restoreActions: String } : hideTemplateActions(fileText);

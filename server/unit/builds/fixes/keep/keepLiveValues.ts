@@ -75,7 +75,10 @@ interface PendingChange extends FieldToChange {
 
 interface Candidate {
   readonly texts: TextsByPath;
-  /** Set if nothing traces the field to the edited place, so that the edit may change only checksums besides it. */
+  /**
+   * Set if the field was not traced to the edited place. The edit is then accepted only if its side effects are
+   * checksums.
+   */
   readonly isGuess: boolean;
   /** An edited file that renders as before for the other units that use it. */
   readonly neutralFile?: string | undefined;
@@ -169,7 +172,10 @@ async function searchEdit(
   return reorderingEdit ?? { reason: reason ?? describeMissingEdit(unit, object, change.field) };
 }
 
-/** An index names another item once the list changes, so such a list is compared as a whole. */
+/**
+ * Whether the edited object has the wanted value. A list that is addressed by index is compared as a whole, since an
+ * edit may shift its items.
+ */
 function hasWantedValue({ snapshot, field, fixedObject }: PendingChange, editedObject: Value): boolean {
   const { type } = snapshot.kind;
   const indexDepth = field.path.findIndex(({ kind }) => kind === "index");
@@ -196,14 +202,14 @@ async function listSideEffects(
   const { unit } = change;
   const changedFields = listOtherChanges(scope.build, unit, edit.edited, change);
   if (changedFields.length === 0) return [];
-  // What also changes with a mere blank line is random. The line keeps a cache from answering.
+  // Fields that also change when only a blank line is added are random. The blank line bypasses the render cache.
   const [file = ""] = edit.texts.keys();
   const renderedAgain = await render(scope, texts, new Map([[file, `${unit.rendering.files.get(file) ?? ""}\n`]]));
   const randomFields = listOtherChanges(scope.build, unit, renderedAgain, change);
   return changedFields.filter((name) => !randomFields.includes(name));
 }
 
-/** Lists the edits in order of preference. The later ones cost more to find, or reach further. */
+/** Lists the edits in order of preference. Later ones cost more to find, or affect more than this field. */
 async function* listCandidates(scope: KeepScope, change: PendingChange, texts: TextsByPath): AsyncGenerator<Candidate> {
   const { unit, object, snapshot, field, fixedObject } = change;
   yield* listTracedEdits(scope, change).map((edit) => toCandidate(edit, false));
@@ -252,7 +258,9 @@ function listTracedEdits({ analysis, build, fileAt }: KeepScope, change: Pending
   return prefersOverride ? [...overrides, ...lastPatches, ...inPlaceEdits] : [...inPlaceEdits, ...overrides, ...lastPatches];
 }
 
-/** A patch that removed the emptied parent too would remove what the base adds there later. */
+/**
+ * Removes only the field. A patch that also removed its emptied parent would drop whatever the base adds there later.
+ */
 function listExactRemoval({ object, snapshot, field }: PendingChange): readonly ValueChange[] {
   const keys = toKeyPath(object.value, field.path, snapshot.kind.type) ?? [];
   return [{ keys, jsonPointer: toJsonPointer(keys), value: undefined, isAdditionOrCollection: false }];

@@ -25,7 +25,7 @@ export async function removeDeadValues(
   for (const { file, offset, keys } of listValueLocations(field, texts).slice(0, maxValuesFiles)) {
     const readValue = (text: string | undefined): Value | undefined => valueAtKeyPath(parseYamlDocumentAt(text ?? "", offset)?.value, keys);
     const value = readValue(unit.rendering.files.get(file));
-    // A value that the edit has changed is the switch itself.
+    // If the edit itself changed this value, it is the switch that turns the field off, and must stay.
     if (value === undefined || isCollection(value) || (result.has(file) && readValue(result.get(file)) !== value)) continue;
     const withOtherValue = editFile(unit, result, file, (text) => setValueInYamlText(text, offset, keys, alterScalar(value)));
     const withoutValue = editFile(unit, result, file, (text) => removeValueFromYamlText(text, offset, keys));

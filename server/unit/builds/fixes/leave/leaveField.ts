@@ -37,7 +37,9 @@ export interface FieldLeaving extends FoundEdit {
 /** `reason` says why no file is changed, phrased to end a sentence. `instruction` is an edit that the user can make by hand. */
 export type LeavingResult = FieldLeaving | { readonly reason: string; readonly instruction?: string };
 
-/** Editors ask for quick fixes whenever the cursor moves, and a search renders the unit several times. */
+/**
+ * Caches searches: editors ask for quick fixes whenever the cursor moves, and a search renders the unit several times.
+ */
 const getSearchCache = memoize((_rendering: Rendering) => new Map<string, Promise<SearchResult>>());
 
 /** `earlierTexts` are edits that the result builds on. */
@@ -94,7 +96,8 @@ function predictRemoval(snapshot: Snapshot, field: OwnedField): RemovalPredictio
   if (applier.decided && applier.with === "helm3") {
     // Helm 3 deletes the policy, and the API server's default puts the same value back.
     if (compareLiveValueWithDefault(snapshot, field.path) === "default" && isWebhookFailurePolicy(snapshot, field.path)) return {};
-    // The injector writes its value again, as it must after each upgrade that sends the placeholder.
+    // Helm 3 may reset an injected field, since the injector writes it again, as it does after each upgrade that sends
+    // the placeholder.
     const hasKnownInjector = field.managers.some((owner) => findKnownManager(owner)?.kind === "injector");
     const resetValue =
       hasKnownInjector && isFilledByClusterIfOmitted(snapshot, field.path, field.managers) ? "empty" : getInitialReplicas(snapshot, field);

@@ -25,7 +25,9 @@ import { listOverlayEdits } from "./overlayEdits.ts";
 export interface SearchRequest extends Pick<RenderedField, "snapshot" | "path"> {
   /** Why the field must stay in the rendering, if it must. Only an ignore rule can then leave it. */
   readonly reasonToKeep: string | undefined;
-  /** The field and its namesakes that may go with it, because one line in a loop prints them all. */
+  /**
+   * The field, and the fields of the same name that one template line prints in a loop and that may be removed with it.
+   */
   readonly samePaths: readonly FieldPath[];
 }
 
@@ -49,7 +51,7 @@ export async function searchLeavingEdit(knownUnit: RenderedUnit, request: Search
   const field = findRenderedField(unit, request);
   if (field === undefined) return { reason: unit.rendering.refusal?.message ?? textChangedReason };
   const rankByReach = ({ otherUnitNames, texts, isKeptOnInstall }: FoundEdit): number => {
-    // Any other edit changes what a new cluster gets.
+    // Prefer an edit that keeps the field on install, since any other changes what a new cluster gets.
     if (isKeptOnInstall) return -1;
     return otherUnitNames.length > 0 ? 2 : Number([...texts.keys()].some((file) => knownUnit.isUsedByUndeployedOverlay(file)));
   };
@@ -130,7 +132,9 @@ export function hasNewProblem({ rendering: before }: RenderedUnit, { rendering: 
   return after.refusal !== undefined || countProblems(after) > countProblems(before);
 }
 
-/** A null is not enough: a server-side apply claims the field with it. */
+/**
+ * Whether the edit removed the field. A null does not count, since a server-side apply still claims the field with it.
+ */
 function lacksField({ object, snapshot, path }: RenderedField, edited: RenderedUnit): boolean {
   const editedObject = findSameObject(edited, object.value);
   return editedObject !== undefined && toKeyPath(editedObject.value, path, snapshot.kind.type) === undefined;
