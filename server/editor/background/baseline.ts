@@ -1,4 +1,4 @@
-/** Opens the commit that the user's changes start from, with the workspaces that are kept for as long as it stays the same. */
+/** Opens the commit that the user's changes start from, and the workspaces that are kept until that commit changes. */
 import type { ChangeBase } from "../../../shared/changeBase.ts";
 import { openServiceWorkspaces, type WorkspaceOptions } from "../../commit/planner/public.ts";
 import { findBaseOfRepository, listCommittedFiles, openRevision, type Revision, toMountPath } from "../../io/files/public.ts";
@@ -6,7 +6,7 @@ import { isInputIn, readTexts, type TextsByPath, UnreadableInputError } from "./
 import { type KeptWorkspace, keepWorkspace } from "./keptWorkspace.ts";
 import { withSavedObjectsOf } from "./oldProblems.ts";
 
-/** What holds as long as the changes start from the same commit. */
+/** The state that is kept between plans for as long as the user's changes start from the same commit. */
 export interface Baseline {
   readonly commit: string;
   /** The commit's inputs, and the texts of those that could be read. */
@@ -16,14 +16,17 @@ export interface Baseline {
   readonly base: KeptWorkspace;
   /** The changed files as the head's indexes last saw them. */
   states: TextsByPath;
-  /** What the kept renderings were made for. */
+  /** Whether the kept renderings were made for a comparison with the cluster or with the base. */
   renderedFor?: Reference;
 }
 
 /** What the changes are compared with. */
 export type Reference = "cluster" | "base";
 
-/** A rendering may hold what it looked up in the cluster, so it serves one reference only. */
+/**
+ * Drops the renderings that depend on the cluster when the reference changes: a rendering may contain values that it
+ * looked up there.
+ */
 export function renderFor(baseline: Baseline, reference: Reference): void {
   if ((baseline.renderedFor ?? reference) !== reference) for (const side of [baseline.head, baseline.base]) side.forgetRenderings(true);
   baseline.renderedFor = reference;
@@ -41,7 +44,10 @@ export async function openBase(root: string, { settings, disk, catalog }: Worksp
   return "problem" in revision ? { base, ...revision } : { base, revision };
 }
 
-/** The base is read from the working tree where that had not changed, so a file that changed during the reading spoils the baseline. */
+/**
+ * Whether a baseline is still valid for a revision. The base's unchanged files are read from the working tree, so a
+ * file that was saved during that read has given the baseline a wrong text.
+ */
 export async function holdsFor({ commit, files, texts }: Baseline, revision: Revision, changedInputs: readonly string[]): Promise<boolean> {
   if (commit !== revision.commit) return false;
   const committedTexts = await readTexts(changedInputs, (file) => toMountPath(revision, file));

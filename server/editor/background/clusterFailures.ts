@@ -1,26 +1,29 @@
-/** Notes which reads of a plan the cluster did not answer or refused, and finds out when that is over. */
+/** Records a plan's reads that the cluster did not answer or refused, and retries them to notice a recovery. */
 import { computeBackoffMs } from "../../io/async/public.ts";
 import type { Cluster, ClusterTarget, ObjectKey, ObjectList, ObjectReadResult, ReleaseObjects } from "../../io/cluster/ports.ts";
 import { getObjectId } from "../../repository/deployers/public.ts";
 import { getTargetId } from "../../unit/openFiles/public.ts";
 
 export interface ReadFailure {
-  /** `refused` may concern one kind only. */
+  /** The state `refused` may concern only one kind, while the others concern the whole cluster. */
   readonly state: "refused" | "signedOut" | "unreachable";
   readonly message: string;
-  /** Set if the user may just not have connected. It is a failure only of a cluster that has answered other reads. */
+  /**
+   * Set if the cause may be only that the user has not connected. Such a failure counts only if the cluster has
+   * answered other reads.
+   */
   readonly mayLackConsent?: true;
 }
 
 export interface ClusterFailures {
   /** Wraps the plan's client. */
   observe(cluster: Cluster): Cluster;
-  /** The failure that explains most: a refusal only if there is no other. */
+  /** Returns the failure to report: an outage or an expired sign-in before a refusal. */
   getWorst(): ReadFailure | undefined;
   /** Whether the cluster has shown any object, or its absence. */
   hasAnswer(): boolean;
   isAbsent(key: ObjectKey): boolean;
-  /** Repeats the failed reads at growing intervals, until one ends otherwise or the returned function is called. */
+  /** Retries the failed reads with backoff, until one has a different result or the returned function is called. */
   retry(loadCluster: () => Promise<Cluster>, onChange: () => void): () => void;
 }
 
@@ -30,10 +33,13 @@ interface FailedRead extends ReadFailure {
 
 const maxRepeatedReads = 4;
 const firstRetryMs = 2_000;
-/** Permissions seldom change, and a sign-in may open a browser. */
+/** Refusals and expired sign-ins are retried rarely: permissions seldom change, and a sign-in may open a browser. */
 const maxRetryMsByState: Readonly<Record<ReadFailure["state"], number>> = { unreachable: 30_000, signedOut: 600_000, refused: 600_000 };
 
-/** `patienceMs`: how long the cluster may be silent before the plan's reads are given up. Each would wait for its own timeout. */
+/**
+ * `patienceMs` is how long the cluster may be silent before all of the plan's reads are aborted. Without that limit,
+ * each read would wait for its own timeout.
+ */
 export function createClusterFailures(patienceMs: number, onSilence: () => void): ClusterFailures {
   const failuresByResource = new Map<string, FailedRead>();
   const absentIds = new Set<string>();
@@ -146,7 +152,10 @@ function findObjectFailure(answer: ObjectReadResult): ReadFailure | undefined {
   return answer.state === "unreachable" || answer.state === "slow" ? { state: "unreachable", message: answer.message } : undefined;
 }
 
-/** A list also fails for want of consent or for its size, which is no outage. An outage shows in the reads of objects. */
+/**
+ * Only a denied LIST counts as a failure. A LIST also fails if the user has not connected or the result is too large,
+ * and a real outage shows in the reads of single objects.
+ */
 function findListFailure(list: ObjectList): ReadFailure | undefined {
   return "problem" in list && list.isDenied ? { state: "refused", message: list.problem } : undefined;
 }

@@ -28,9 +28,11 @@ export interface ComparisonRequest {
   readonly openTexts: TextsByPath;
   readonly mayDiskHaveChanged: boolean;
   hasLiveObjects(file: string, rules: ResolvedProjectConfig | undefined): Promise<boolean>;
-  /** Called if the last plan turns out not to hold. */
+  /** Called if the last plan turns out to be outdated. */
   onOutdated(): void;
-  /** After a failed read, this client, which must remember no answers, is asked again. `onChange` is called once it answers otherwise. */
+  /**
+   * Provides an uncached client for retrying failed reads. `onChange` is called when a retry has a different result.
+   */
   readonly recovery?: { loadCluster(): Promise<Cluster>; onChange(): void };
   readonly signal: AbortSignal;
 }
@@ -38,7 +40,9 @@ export interface ComparisonRequest {
 export interface ComparisonPlanner extends Pick<ChangesQueries, "planUnit"> {
   /** Undefined if Git has no commit to compare with. Calls must not overlap. */
   plan(request: ComparisonRequest): Promise<Comparison | undefined>;
-  /** Does the reading that the first edit of an open manifest would wait for. It must not overlap with `plan`. */
+  /**
+   * Reads the base in advance, so that the first edit of a manifest need not wait for it. Must not overlap with `plan`.
+   */
   prepare(options: WorkspaceOptions, openTexts: TextsByPath): Promise<void>;
   /** See `KeptWorkspace.forgetRenderings`. */
   forgetPredictions(isOnlyCluster: boolean): void;
@@ -59,7 +63,7 @@ interface Planned extends Pick<Comparison, "plans" | "isSimulated" | "clusterPro
 }
 
 const maxChangedInputs = 5_000;
-/** A larger repository is not read on the chance of an edit. */
+/** In a repository with more inputs than this, the base is not read in advance. */
 const maxPreparedInputs = 5_000;
 const firstPatienceMs = 10_000;
 const readsSimulatedReleases: PlanOptions = { readReleases: { onRead: () => undefined, onProblem: () => undefined } };
@@ -68,13 +72,13 @@ export function createComparisonPlanner(root: string): ComparisonPlanner {
   let baseline: Baseline | undefined;
   let onDisk: { readonly base: ChangeBase; readonly revision: Revision; readonly unsavedNames: string } | undefined;
   const predictions = new Map<Reference, { readonly cache: PredictionCache; readonly scope: string }>();
-  /** The failed reads that the kept predictions rest on. */
+  /** The reads that failed while the cached predictions were made. */
   let failures: ClusterFailures | undefined;
   /** Set while the cluster of these changed files is down, so that an edit does not wait for it again. */
   let outageScope: string | undefined;
   let patienceMs = firstPatienceMs;
   let last: { readonly comparison: Comparison; readonly planUnit: Planned["planUnit"] } | undefined;
-  /** Ends the services and the retries of the last plan. */
+  /** The functions that dispose of the last plan's services and stop its retries. */
   const cleanUps: (() => void)[] = [];
   let isLastValid = false;
 
@@ -86,7 +90,7 @@ export function createComparisonPlanner(root: string): ComparisonPlanner {
   function forgetPredictions(isOnlyCluster: boolean): void {
     predictions.clear();
     isLastValid = false;
-    // An outage does not end with the age of the answers: the retries notice its end.
+    // Keep a known outage when cached answers merely expire: the retries notice when it ends.
     if (!isOnlyCluster || outageScope === undefined) [failures, outageScope] = [undefined, undefined];
     baseline?.head.forgetRenderings(isOnlyCluster);
     baseline?.base.forgetRenderings(isOnlyCluster);
@@ -174,9 +178,9 @@ export function createComparisonPlanner(root: string): ComparisonPlanner {
   /** Plans against the cluster, and against the base for what the cluster did not show. */
   async function planWithFallback(request: ComparisonRequest, sides: Sides): Promise<Planned> {
     const scope = sides.changedFiles.join("\n");
-    // Other files may belong to another cluster.
+    // Forget the outage when other files have changed, since they may belong to another cluster.
     if (outageScope !== undefined && outageScope !== scope) forgetPredictions(false);
-    // A cluster that is merely slow must get through in the end.
+    // Double the timeout each time it expires, so that a cluster that is merely slow is read in the end.
     failures ??= createClusterFailures(patienceMs, () => (patienceMs *= 2));
     const { observe, getWorst, hasAnswer, isAbsent, retry } = failures;
     const { options, recovery } = request;
@@ -245,7 +249,7 @@ export function createComparisonPlanner(root: string): ComparisonPlanner {
         if (!unitPlan.isUnaffected) plans.push(unitPlan);
       return plans;
     }
-    // The plan stops between units. A signal would also cut predictions short, which could then not be kept.
+    // Cancel only between units. Passing the signal would also cut predictions short, and those could not be cached.
     const plans = await markOldProblems(await analyze({ onProgress: () => signal.throwIfAborted() }), opened, service, cache, signal);
     return { plans, isSimulated, accountForFiles: service.accountForFiles, planUnit: (id, planOptions) => analyze(planOptions, id) };
   }
@@ -264,7 +268,7 @@ export function createComparisonPlanner(root: string): ComparisonPlanner {
       const toBase = (file: string): string => toMountPath(revision, file);
       await prepared.head.prepare(prepared.texts, openFiles);
       await prepared.base.prepare(new Map([...prepared.texts].map(([file, text]) => [toBase(file), text])), openFiles.map(toBase));
-      // The base was read from the working tree, so a file that was saved meanwhile spoils it.
+      // The base was read from the working tree, so discard it if a file was saved meanwhile.
       const current = await openBase(root, options);
       if (current === undefined || "problem" in current) return;
       current.revision.close();

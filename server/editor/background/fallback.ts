@@ -22,7 +22,9 @@ export function mayHideChange(plan: Plan): boolean {
   return !isForOtherCluster(plan) && (hasGap(plan) || !plan.objects.every(isChecked));
 }
 
-/** To accept a refusal is not to accept a loss. */
+/**
+ * Gaps that the user has accepted as out of scope count too, since an accepted refusal can still hide a loss of data.
+ */
 function hasGap({ gaps, outOfScope }: Plan): boolean {
   return gaps.length + outOfScope.length > 0;
 }

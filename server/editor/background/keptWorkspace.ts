@@ -1,4 +1,7 @@
-/** A workspace that serves one plan after another. A service would read the whole repository each time; here only what an edit touched is. */
+/**
+ * A workspace that is reused from plan to plan and rereads only the edited files. A new service would read the whole
+ * repository each time.
+ */
 
 import path from "node:path";
 import { kustomizationNames, projectConfigName } from "../../io/files/public.ts";
@@ -13,7 +16,10 @@ export interface KeptWorkspace extends Workspace {
     readonly isRearranged: boolean;
     readonly unsavedTexts: TextsByPath;
   }): Promise<void>;
-  /** Call when the cluster may have changed. Unless `isOnlyCluster`, so may saved live objects or a download. */
+  /**
+   * Call when the cluster may have changed. Unless `isOnlyCluster`, saved live objects or a download may have changed
+   * too.
+   */
   forgetRenderings(isOnlyCluster: boolean): void;
   /** Reads the context of all these texts, and renders the parents of the units that use `openFiles`. */
   prepare(texts: TextsByPath, openFiles: readonly string[]): Promise<void>;

@@ -1,4 +1,6 @@
-/** Remembers the live objects that the plan of the user's changes has read, and notices when the cluster answers otherwise. */
+/**
+ * Caches the live objects that the plan of the user's changes has read, and notices when one changes in the cluster.
+ */
 import { printJson } from "../../../shared/fieldpath/json.ts";
 import { isMap, listAt, stringAt, valueAt } from "../../../shared/fieldpath/value.ts";
 import type { Cluster, ClusterTarget, ObjectKey, ObjectReadResult } from "../../io/cluster/ports.ts";
@@ -6,9 +8,11 @@ import { hashWithProcessKey } from "../../io/files/processDigest.ts";
 import { getClusterObjectId } from "../../unit/openFiles/public.ts";
 
 export interface LiveReads {
-  /** Wraps the editor's client, so that whatever it reads for open files is compared too. */
+  /** Wraps the editor's client, so that each object that it reads for an open file is compared with the cached one. */
   observe(cluster: Cluster): Cluster;
-  /** Wraps the plan's client. It answers from memory until `expire` or `clear` says otherwise, so that typing sends no requests. */
+  /**
+   * Wraps the plan's client with the cache, which lasts until `expire` or `clear`, so that typing sends no requests.
+   */
   record(cluster: Cluster): Cluster;
   /** Watches the first few of these objects, in place of those watched before. */
   watch(keys: readonly ObjectKey[]): void;
@@ -26,7 +30,7 @@ interface Read {
 }
 
 const maxAgeMs = 30_000;
-/** The open files need most of the connection's watches. */
+/** The limit is low because the open files need most of the connection's watches. */
 const maxWatches = 8;
 
 export function createLiveReads(now: () => number): LiveReads {
@@ -89,7 +93,10 @@ export function createLiveReads(now: () => number): LiveReads {
   };
 }
 
-/** Every answer passes through `observe`, which is below the plan's client. A watch that breaks is followed by a read, which shows an outage. */
+/**
+ * Watches an object that the plan has read. The events need no handler here, because `cluster` is wrapped by `observe`,
+ * which compares them. When the watch breaks, one more read detects an outage.
+ */
 function watchRead({ cluster, target, key }: Read): () => void {
   const controller = new AbortController();
   let wasFresh = false;

@@ -8,7 +8,7 @@ import { findOldErrors, listFindings, losesData, markPreexisting } from "../../u
 import type { OwnershipService, Plan, PlanFinding, PlannedObject, PredictionCache } from "../../unit/types/public.ts";
 import { isAppliedAsWhole } from "../views/changes/ownProblems.ts";
 
-/** A plan of the base holds for as long as the predictions that were made with the same live objects. */
+/** Caches the plans of the base per prediction cache, since both are valid only for the same live objects. */
 const getBasePlansByUnitId = memoize((_: PredictionCache) => new Map<string, Promise<Plan | undefined>>());
 
 export async function markOldProblems(
@@ -43,12 +43,12 @@ export function withSavedObjectsOf<Base extends Workspace>(base: Base, { files }
   return { ...base, files: { ...base.files, findSavedLiveObject, hasSavedLiveObjects, findSavedMentioning } };
 }
 
-/** A base that cannot be planned excuses nothing. */
+/** Returns undefined if the base cannot be planned. No problem is then marked as preexisting. */
 function planBase(service: OwnershipService, { unit }: Plan): Promise<Plan | undefined> {
   return service.planFormerUnit(unit).catch(() => undefined);
 }
 
-/** A loss of data is never put aside, whoever has caused it. */
+/** Whether a finding may be marked as preexisting. A loss of data never is, even if the base has it too. */
 function mayBeOld(finding: PlanFinding): boolean {
   const { severity, dataLoss, isPreexisting } = finding;
   return !isPreexisting && !losesData(finding) && (severity === "error" || (severity === "warning" && dataLoss !== true));

@@ -14,8 +14,8 @@ import type { Changes, ChangesQueries, Comparison } from "./model.ts";
 
 export interface ChangeTracker extends ChangesQueries {
   /**
-   * `edit`: an open text has changed. `disk`: files may have changed, which the plan finds out. `cluster`: live objects or downloads have.
-   * `settings`: nothing that was kept holds.
+   * Schedules a new plan. The causes: `edit` if an open text has changed, `disk` if files may have changed (the plan
+   * checks that), `cluster` if live objects or downloads have changed, and `settings` if everything cached is invalid.
    */
   invalidate(cause: "edit" | "disk" | "cluster" | "settings"): void;
   /** Call when an open file has its first verdict. The time until its first edit is used to read the base. */
@@ -64,7 +64,10 @@ export function createChangeTracker({ getOptions, listOpenTexts, isHalfTyped, ha
     for (const planner of plannersByRoot.values()) planner.forgetPredictions(isOnlyCluster);
   }
 
-  /** Only the plan can tell that a file event has changed something. Like an edit, that must not be judged by old live objects. */
+  /**
+   * Called when a plan finds that files have really changed, which a file event alone does not tell. As after an edit,
+   * expired live objects are then read again.
+   */
   function onFilesDiffer(): void {
     if (!changes.isOutdated && liveReads.expire()) {
       forgetPredictions(true);
@@ -76,7 +79,7 @@ export function createChangeTracker({ getOptions, listOpenTexts, isHalfTyped, ha
 
   async function planRepositories(signal: AbortSignal): Promise<readonly Comparison[]> {
     await preparing;
-    // A plan that was cancelled while it waited must leave its causes due, or no further plan would start.
+    // A plan that was cancelled while it waited must leave the flags in `due` set, or no further plan would start.
     if (signal.aborted) return [];
     if (due.settings) closePlanners();
     if (due.cluster || due.settings) liveReads.clear();
@@ -123,7 +126,10 @@ export function createChangeTracker({ getOptions, listOpenTexts, isHalfTyped, ha
     for (const resolve of waiting.splice(0)) resolve();
   }
 
-  /** Someone who stops in the middle of a line is more likely thinking than done, and should not be told of a syntax error at once. */
+  /**
+   * Waits longer if the text is not valid YAML: a user who pauses in the middle of a line is probably not done, and
+   * should not be shown a syntax error at once.
+   */
   function runUnlessHalfTyped(): void {
     if (isHalfTyped()) timer = setTimeout(run, halfTypedPauses * debounceMs);
     else void run();

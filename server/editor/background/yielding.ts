@@ -1,11 +1,14 @@
-/** A plan of many units shares its thread with the open files, and must let their keystrokes through. */
+/** Makes a background plan yield to the event loop, so that a plan of many units does not delay keystrokes. */
 import { setImmediate, setTimeout } from "node:timers/promises";
 import type { Workspace } from "../../repository/catalog/public.ts";
 import type { InputFileText, OwnershipService, Plan } from "../../unit/types/public.ts";
 
 const [sliceMs, keystrokeMs] = [1, 15];
 
-/** A cancelled plan runs on to the end of its stage. Its builds and scans then wait, so that the keystroke is answered first. */
+/**
+ * Wraps a workspace so that each build and scan yields. A cancelled plan runs on to the end of its stage, so it then
+ * also pauses after each, and the keystroke that cancelled it is answered first.
+ */
 export function yieldToTyping({ files, catalog }: Workspace, signal: AbortSignal): Workspace {
   async function thenYield<Result>(work: Promise<Result>): Promise<Result> {
     const result = await work;
@@ -34,7 +37,10 @@ export async function* analyzeInSlices(
   }
 }
 
-/** Fills the caches that selecting units reads without a pause, and that each edit empties. A keystroke would wait for that. */
+/**
+ * Classifies the inputs in short time slices. Each edit empties these caches, and selecting the units would otherwise
+ * refill them without yielding, which delays keystrokes.
+ */
 export async function classifyInSlices(
   { files, catalog }: Workspace,
   inputs: readonly InputFileText[],

@@ -117,7 +117,7 @@ export function handleCodeActions(context: LspHandlerContext): void {
   connection.onCodeAction((params, token) => answer(token, [], (session) => findActions(session, params)));
 }
 
-/** An export is cleaned, and a loss of data undone, before any single field is decided. */
+/** Cleaning up an export and undoing a loss of data are listed before the fixes for single fields. */
 function comesFirst({ id }: FileFix): boolean {
   return id === "export-to-manifest" || id === "undo-change";
 }

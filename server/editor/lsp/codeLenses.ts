@@ -9,9 +9,9 @@ import { removeServerSetFields } from "../../checks/fixes/public.ts";
 import { getViewObjectId } from "../../unit/plan/public.ts";
 import type { FileFinding, LensStep, LocatedLens } from "../../unit/types/public.ts";
 
-/** A lens is grey text, and the icon of the quick fixes marks the one to click. */
+/** A lens is plain grey text, so the light bulb icon marks the one that applies a fix. */
 const fixPrefix = "$(lightbulb) Fix: ";
-/** A lens has no colour of its own, so a failure has the icon that the status item has for it. */
+/** A lens cannot be coloured, so a failure is marked with the same icon as in the status item. */
 const failurePrefix = "$(error) ";
 
 export function toCodeLenses(document: TextDocument, lens: LocatedLens): CodeLens[] {

@@ -12,7 +12,7 @@ import type { TriedField } from "../../unit/queries/public.ts";
 import type { FileFinding } from "../../unit/types/public.ts";
 import type { Session } from "../session/model.ts";
 
-/** A finding with its offers as they were proposed. `getOffers` has those that stand. */
+/** A finding with its offers as proposed, before simulation. `getOffers` returns those that are still valid. */
 export type ContestedFinding = FileFinding & { readonly contested: ContestedField };
 
 export interface ContestedFields {
@@ -50,7 +50,8 @@ export function createContestedFields({ enqueue, getVersion, onChange }: Contest
     const known = offers.length === 0 ? undefined : trialsByField.get(getKey(finding));
     if (known === undefined) return offers;
     if (known.signature === getSignature(finding)) return known.offers;
-    // An intent that has failed is likely to fail again, and would flicker while the user types.
+    // The trial is outdated. Keep hiding the intents that failed in it: they will probably fail again, and would
+    // flicker while the user types.
     return offers.filter(({ intent }) => known.offers.some((offer) => offer.intent === intent));
   }
 
@@ -70,7 +71,7 @@ export function createContestedFields({ enqueue, getVersion, onChange }: Contest
     version: number | undefined,
   ): Promise<void> {
     for (const finding of findings) {
-      // A request that is waiting goes first.
+      // Yield, so that a pending request from the editor is answered first.
       await new Promise((resolve) => setImmediate(resolve));
       if (getVersion(uri) !== version || timersByUri.has(uri)) return;
       await tryNow(session, uri, finding);
@@ -109,7 +110,7 @@ function getKey({ unitName, contested }: Finding): string {
   return `${unitName} ${contested?.id}`;
 }
 
-/** Changes with the values and the evidence that a trial rests on. */
+/** Identifies the values and the evidence that a trial depends on. A trial with another signature is outdated. */
 function getSignature({ message, contested }: Finding): string {
   return JSON.stringify([message, contested?.offers]);
 }

@@ -51,7 +51,9 @@ export function createEditorResultPublisher(
   let lastResultId = 0;
   const log = createConnectionLog(connection);
 
-  /** Logs an exception and words it as a gap. An empty or outdated result would pass for an all-clear. */
+  /**
+   * Logs an exception and returns a "Not checked" message. An empty or outdated result would look like an all-clear.
+   */
   function reportCrash(error: unknown): string {
     log("error", formatStackWithoutMessage(error));
     const { message } = describeUnexpectedError(error, { file: "", range: { start: 0, end: 0 } });
@@ -76,7 +78,10 @@ export function createEditorResultPublisher(
     ];
   }
 
-  /** An editor without the lens and the copy action gets the whole advice and its command in the message. */
+  /**
+   * Other editors have neither the lens nor the copy action, so their message includes the whole advice and its
+   * command.
+   */
   function composeMessage(finding: FileFinding): string {
     return client.isOwnExtension ? composeSquiggleMessage(finding, contestedFields.getOffers(finding)) : composeMessageWithCommand(finding);
   }
@@ -157,7 +162,7 @@ export function createEditorResultPublisher(
   };
 }
 
-/** Applies `foldFindings` to each object's findings. */
+/** Applies `limitInformationFindings` to each object's findings. */
 function foldFindingsPerObject(findings: readonly FileFinding[]): readonly FileFinding[] {
   const findingsByObject = groupBy(findings, (finding) => finding.object && `${finding.document} ${finding.item}`);
   return [...findingsByObject.values()].flatMap((objectFindings) => limitInformationFindings(objectFindings));

@@ -15,7 +15,9 @@ export interface LspHandlerContext {
   readonly documents: ReadonlyMap<string, TextDocument>;
   /** Runs `work` once the session has started. Returns `fallback` if the request is cancelled or fails; failures are logged. */
   answer<T>(token: CancellationToken | undefined, fallback: T, work: (session: Session) => Promise<T>): Promise<T>;
-  /** Like `answer`, for work that nobody waits for. It starts in the order of the calls, and so of the notifications. */
+  /**
+   * Like `answer`, for work that nobody waits for. Work starts in call order, so notifications are handled in order.
+   */
   enqueue(work: (session: Session) => unknown): void;
   /** Subscribes the client to notifications for this document, sent when its live data changes without an edit. */
   subscribeToLiveChanges(uri: string): void;
@@ -37,7 +39,7 @@ export function getStore({ store }: Session): PlanStore {
   return store;
 }
 
-/** A failure to send is logged. */
+/** Sends a notification to the client, and logs a failure to send it. */
 export function notifyClient<Params>(context: LspHandlerContext, type: NotificationType<Params>, params: NoInfer<Params>): void {
   context.enqueue(() => context.connection.sendNotification(type, params));
 }

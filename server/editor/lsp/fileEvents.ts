@@ -40,7 +40,7 @@ function isWatched(file: string): boolean {
   return watchedPatterns.some((pattern) => pattern.test(toSlashes(file)));
 }
 
-/** An event does not tell a folder from a file. */
+/** A file event does not say whether its path is a folder, so this guesses from the name. */
 function mayBeFolder({ uri }: FileEvent): boolean {
   return !/\.\w+$|\/(?:\.git|node_modules)(?:\/|$)/.test(uri);
 }

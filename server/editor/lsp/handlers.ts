@@ -261,7 +261,7 @@ export function registerHandlers(
     if (files.length > 0)
       enqueue((session) => {
         session.filesChanged(mayHaveDeletedFolder ? undefined : files);
-        // The session takes a deleted folder for a change of any file, and is told of no path.
+        // A folder may have been deleted, so the session got no paths. Check Workspace still needs them.
         if (mayHaveDeletedFolder) getStore(session).check.onDiskChange(files);
       });
     const newFiles = await listWatchedFiles(newFolders, listWorkspaceRoots(folders));

@@ -1,4 +1,4 @@
-/** The quick fixes of contested fields. The extension's run its command, and other editors get the edits. */
+/** Builds the quick fixes of contested fields: commands for the VS Code extension, and edits for other editors. */
 
 import { type CodeAction, CodeActionKind, type CodeActionParams, CodeActionTriggerKind } from "vscode-languageserver";
 import type { TextDocument } from "vscode-languageserver-textdocument";
@@ -13,7 +13,7 @@ import type { LspHandlerContext } from "./feature.ts";
 import { toOfferCommand } from "./offers.ts";
 import { fromProtocolRange, selectDiagnostics, toCodeActionEdit } from "./protocol.ts";
 
-/** A trial may render the unit several times. */
+/** The fields per menu are limited, because simulating one field's offers may render its unit several times. */
 const maxFieldsPerMenu = 10;
 
 export interface OfferActions {
@@ -31,7 +31,8 @@ export async function listOfferActions(
   const range = fromProtocolRange(document, params.range);
   const allFindings = await contestedFields.list(session, uri);
   const findings = allFindings.filter((finding) => rangesTouch(finding.range, range)).slice(0, maxFieldsPerMenu);
-  // The extension asks after each keystroke, only to show the bulb. Its command tries the resolution in any case.
+  // VS Code asks after each keystroke, only to show the light bulb, so skip the simulation. The fix's command simulates
+  // the resolution anyway.
   const skipsTrial = clientAbilities.isOwnExtension && params.context.triggerKind === CodeActionTriggerKind.Automatic;
 
   function toEffect(
@@ -74,7 +75,9 @@ function describePlace(finding: ContestedFinding, findings: readonly ContestedFi
   return findings.some(({ object }) => object?.name !== finding.object?.name) ? ` in ${finding.object?.name}` : "";
 }
 
-/** An editor without the review must learn from the title what else an edit does or needs. */
+/**
+ * Other editors have no review, so the title of an edit that would need one names its side effects and prerequisites.
+ */
 function describeEdit(offer: Offer, text: string, resolution: Resolution | undefined): string {
   const title = offer.needsReview && resolution !== undefined ? composeResolutionTitle(resolution) : text;
   return formatOfferLabel({ ...offer, needsReview: false }, title);

@@ -16,10 +16,13 @@ import {
 } from "../../../shared/protocol/review.ts";
 import { type ContestedFields, type ContestedFinding, toFocus } from "./contestedFields.ts";
 
-/** Each lens takes a line of the editor, and the review has all fields. */
+/** The lenses are limited, because each takes a line of the editor. The review lists all fields. */
 const maxLensLines = 50;
 
-/** One sentence and its recommendation. The lens, the hover and the review have the rest. */
+/**
+ * Shortens a contested field's message to one sentence and the recommendation. The lens, the hover and the review show
+ * the rest.
+ */
 export function composeSquiggleMessage(finding: Finding, offers: readonly Offer[]): string {
   if (!finding.isFromResolutions || offers.length === 0) return finding.message;
   const labels = offers.map(({ intent }) => labelIntent(intent).toLowerCase());

@@ -144,7 +144,7 @@ function listOtherEditedUris({ otherFile, furtherFiles = [] }: FileFix): readonl
   return (otherFile === undefined ? furtherFiles : [otherFile, ...furtherFiles]).map(({ uri, path }) => uri ?? pathToFileURL(path).href);
 }
 
-/** Those of a request's diagnostics that stand for the findings. */
+/** Selects the request's diagnostics that correspond to the findings. */
 export function selectDiagnostics(
   document: TextDocument,
   findings: readonly FileFinding[],

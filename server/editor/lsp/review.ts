@@ -80,7 +80,10 @@ export function handleReviews(context: LspHandlerContext, listRoots: () => reado
   handleRequest(context, compareFieldRequest, null, async (session, params) => (await session.compareField(params.uri, params)) ?? null);
 }
 
-/** A digest, since the files may hold a Secret's values. */
+/**
+ * Identifies what a review showed, to detect a change before it is accepted. It is a hash, since the files may hold a
+ * Secret's values.
+ */
 function takeFingerprint({ disputes, preview, verdict }: UnownedFieldRemoval, files: readonly FileEdits[]): string {
   const effects = preview?.effects.map(({ object, consequences }) => [
     formatObjectKey(object),

@@ -1,4 +1,7 @@
-/** The status item by the plans of the commit. It counts what the user's changes cause, and the problems of the active file. */
+/**
+ * Builds the status bar item from the plans of the commit. It counts what the user's changes cause, and the problems of
+ * the active file.
+ */
 import path from "node:path";
 import type { StatusBarState } from "../../../shared/messages.ts";
 import { formatList, toSanitizedLine } from "../../../shared/ownership/words.ts";
@@ -14,7 +17,9 @@ import { describePlanStatus, rankIcon } from "./statusItem.ts";
 
 export const checkingStatus: StatusBarState = { icon: "checking", text: "checking…", tooltip: "Finding out what your changes will do" };
 
-/** The status of an open file whose standing is known. `ownStatus` is that of its own plans. */
+/**
+ * The status of an open file once the store has chosen its plans. `ownStatus` is the status by the file's own plans.
+ */
 export function describeStandingStatus(
   file: string,
   { source, plans }: FileStanding,
@@ -29,7 +34,7 @@ export function describeStandingStatus(
   return withCoverage({ ...status, ...(ownStatus?.canMove && { canMove: true }) }, changes);
 }
 
-/** The status of all changes if they fail or lose data, for the times when the active file does not say so. */
+/** The status of all changes if they fail or lose data. It is shown unless the active file's status says so itself. */
 export function describeHarmfulChanges(changes: Changes, unsavedFiles: readonly string[]): StatusBarState | undefined {
   const plans = listChangePlans(changes);
   const status = changes.isOutdated ? undefined : describeChangeStatus(plans, changes);
@@ -38,7 +43,7 @@ export function describeHarmfulChanges(changes: Changes, unsavedFiles: readonly 
   return markUnsaved({ ...status, text: shortenPaths(status.text) }, unsavedInputs);
 }
 
-/** What gets applied is on disk, so a verdict on other text says so and has no tick. */
+/** Marks a status that depends on unsaved text, and removes its tick, since an apply reads the files on disk. */
 export function markUnsaved(status: StatusBarState, unsavedFiles: readonly string[], activeFile?: string): StatusBarState {
   if (unsavedFiles.length === 0) return status;
   const { icon, text, tooltip } = status;

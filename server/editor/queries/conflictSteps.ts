@@ -1,4 +1,7 @@
-/** What the lens of a failing object or unit offers for its conflicts. It reads only cached findings, so nothing is rendered or simulated. */
+/**
+ * The next steps for conflicts in the lens of a failing object or unit. Only cached findings are read, so nothing is
+ * rendered or simulated.
+ */
 
 import { applyConflict } from "../../checks/rules/public.ts";
 import { type FileAnalyzer, locateDocumentFindings } from "../../unit/analysis/public.ts";
@@ -6,10 +9,12 @@ import { mapFindingToSource, type UnitBuild } from "../../unit/builds/public.ts"
 import type { LocatedObject, OpenFile } from "../../unit/openFiles/public.ts";
 import type { LensStep } from "../../unit/types/public.ts";
 
-/** Finding the source of a conflict may parse its object again. */
+/** The conflicts to locate are limited, because finding the source of one may parse its object again. */
 const maxLocatedConflicts = 20;
 
-/** The lens stands in `file`, and speaks for `objects`, which are those of `build` if there is one. */
+/**
+ * `file` is the file that shows the lens, and `objects` are those that the lens covers, from `build` if there is one.
+ */
 export function listConflictSteps(
   analysis: FileAnalyzer,
   file: OpenFile,
@@ -24,7 +29,8 @@ export function listConflictSteps(
     ).filter(({ code, severity, item }) => code === applyConflict.code && severity === "error" && item === objectIndex),
   );
   if (conflicts.length === 0) return [];
-  // The same preview offers the merge or the live value, which is the better fix where no advice is to remove a field.
+  // Both titles open the same review. If no conflict's advice is to remove a field, merging or taking the live value is
+  // the better fix, so the title does not mention removal.
   const advisesRemoval = conflicts.some(({ removalResult }) => removalResult !== undefined);
   const title = advisesRemoval ? "Remove fields I don't own…" : `Resolve the ${conflicts.length === 1 ? "conflict" : "conflicts"}…`;
   const fix = { runs: "removeUnowned", title } as const;

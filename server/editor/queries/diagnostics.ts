@@ -45,7 +45,10 @@ async function loadFileObjectsEarly(context: QueryContext, uri: string): Promise
   return file;
 }
 
-/** The plans of the file's units whose deployer decides by its comparison, by their build. That decision adds findings, and revises others. */
+/**
+ * Outlines the plans, by build, of the file's units whose deployer applies only if its own comparison finds a
+ * difference. That decision adds findings and revises others.
+ */
 function outlineDecidedPlans(context: QueryContext, file: OpenFile): ReadonlyMap<UnitBuild, Plan> {
   if (!listBuilds(context.builds.listUnits(file)).some((build) => isDecidedByComparison(build.file))) return new Map();
   return new Map(

@@ -102,7 +102,10 @@ function findDeletedObjectsHover(
   return hover !== undefined && build !== undefined && hasErrorAt(analysis, build, file, offset) ? undefined : hover;
 }
 
-/** Another unit may take over what the file's own plans delete. */
+/**
+ * Whether objects are still deleted once the whole commit is considered: another unit may take over an object that the
+ * file's own plans delete.
+ */
 function mayRemoveObjects(context: QueryContext, file: OpenFile, findStanding: StandingFinder | undefined): boolean {
   const standing = findStanding?.(outlineFileUnits(context, file).map(({ plan }) => plan));
   return standing?.source !== "commit" || listFindings(standing.plans).some(({ code }) => code === removesObject.code);
@@ -172,7 +175,10 @@ function buildObjectHover(
     : { markdown: formatNotChecked(escapeMarkdown(reason)), range: undefined, actions: [], fixes: [], fixLinksOffset: offset };
 }
 
-/** Selects the fixes that a hover offers as links. An export's link is found by its text, since a hover computes no fix for a whole file. */
+/**
+ * Selects the fixes that a hover offers as links. The clean-up of an export is identified by its link text instead of
+ * its title, since a hover does not compute fixes for a whole file.
+ */
 function selectHoverLinkFixes(fixes: readonly FileFix[]): LocatedHover["fixes"] {
   return fixes.flatMap(({ title, link }) => (link === undefined ? [] : [{ title: link === exportFixLink ? link : title, link }]));
 }

@@ -42,7 +42,7 @@ export function listLenses(context: QueryContext, file: OpenFile): readonly Loca
   const getRank = ({ plan }: PlannedFileUnit): number => rankByUrgency(summarize([plan]).outcome);
   const ownUnits = units.filter(isOwnUnit).sort((a, b) => getRank(a) - getRank(b));
   const objectLenses = ownUnits.flatMap((unit) => listObjectLenses(context, file, unit, units, unitLenses.length > 0));
-  // A template's failing object has the verdict and the fix of its release.
+  // In a template, a failing object's lens already shows its release's verdict and fix, so the release needs none.
   const isRepeated = ({ unit, outcome }: Verdict): boolean =>
     file.role.kind === "template" && outcome === "fail" && objectLenses.some((lens) => lens.unit === unit && lens.outcome === "fail");
   const distinctUnitLenses = unitLenses.filter((lens) => !isRepeated(lens));
@@ -108,7 +108,8 @@ function createUnitLens(file: OpenFile, unit: PlannedFileUnit, units: readonly P
     const previewLens = relation === "applies" && build && file.role.kind === "kustomization" ? createPreviewLens(plan) : undefined;
     return previewLens && { ...lens, ...previewLens };
   }
-  // Without this lens, the verdict on a HelmRelease or Application would be taken for that on its unit.
+  // A HelmRelease or Application gets a lens for the unit that it deploys. Otherwise the verdict on the resource itself
+  // would be mistaken for the verdict on that unit.
   if (!isDeclaredHere || !units[0]?.plan.objects.some(hasLiveState)) return undefined;
   const reason = summary.outcome === "notChecked" && plan.objects.length === 0 ? plan.gaps[0] : undefined;
   if (reason?.cause === "other-files") return { ...lens, title: `What ${name} deploys is not checked: run Check Workspace` };
@@ -144,7 +145,10 @@ function formatReleaseTitle(plan: Plan, name: string): string {
   return `${subject} will fail${errorCount === 0 ? "" : `: ${formatCount(errorCount, extent.errors === 0 ? "conflict" : "error")}`}`;
 }
 
-/** Whether the cluster or a saved file has answered for an object. Until then the status bar speaks for the whole file. */
+/**
+ * Whether the cluster or a saved file has answered for an object. Until then only the status bar shows the file's
+ * state.
+ */
 function hasLiveState({ live }: PlannedObject): boolean {
   return live?.state === "live" || live?.state === "absent" || live?.state === "ownersUnknown";
 }

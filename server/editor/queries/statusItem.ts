@@ -65,7 +65,7 @@ export function describePlanStatus(plans: readonly Plan[], deletionText?: string
   const leadingObjects = objects.filter(({ action, live }) => action === outcome && live !== undefined && "source" in live);
   const places = listDistinct((leadingObjects.length > 0 ? leadingObjects : objects).map(getPlaceName));
   const appliers = listDistinct(objects.map(({ appliedBy }) => appliedBy));
-  // The line on which a unit fails may be in a file that is not open.
+  // Name a unit's failure in the tooltip, since its diagnostic may be in a file that is not open.
   const failure = plans.flatMap(({ findings }) => findings).find(isUnitFailure);
   const detail =
     (failure && composeFindingHeadline(failure)) ??
@@ -94,7 +94,10 @@ function listDistinct(texts: readonly (string | undefined)[]): readonly string[]
   return [...new Set(texts)].filter((text) => text !== undefined);
 }
 
-/** What keeps objects from being checked, if the user can remove it. Only a question is more urgent than a predicted change. */
+/**
+ * Finds what keeps objects from being checked, if the user can remove it. Only an undecided applier is reported ahead
+ * of a predicted change.
+ */
 function findObstacle(objects: readonly PlannedObject[], isMostUrgent: boolean): { icon: StatusIcon; text?: string } | undefined {
   if (objects.some(needsApplierChoice)) return { icon: "question", text: applierQuestion };
   if (!isMostUrgent) return undefined;

@@ -7,7 +7,10 @@ import { createSyntaxFinding, locateSyntaxError } from "../../unit/plan/public.t
 import type { QueryContext } from "../../unit/queries/public.ts";
 import type { FileSyntaxError } from "../store/model.ts";
 
-/** Helm reports its own inputs, and nothing applies a file of the remaining roles. */
+/**
+ * The roles whose syntax errors are reported here. A failed Helm render already reports errors in a chart or values
+ * file, and files of the other roles are never applied.
+ */
 const appliedRoles: readonly FileRole["kind"][] = ["manifest", "overlayInput", "kustomization"];
 
 export function findSyntaxError({ sources: { documentCache } }: QueryContext, file: OpenFile): FileSyntaxError | undefined {

@@ -33,7 +33,7 @@ export function describeFileStatus(context: QueryContext, file: OpenFile): Statu
   const { icon, text, tooltip, canMove, verdict } = fileStatus;
   const isIndexIncomplete = verdict !== undefined && context.builds.listUnits(file).some(({ relation }) => relation === "unindexed");
   const notes = context.builds.getBuild(file)?.release === undefined ? [] : units.flatMap(({ plan }) => plan.notes ?? []);
-  // The tooltip has its own words for the unread release.
+  // Skip the note on estimated removals: the tooltip already says that Helm's last release is not read.
   const note = notes.find((text) => text !== estimatedRemovalsNote);
   return {
     icon,
@@ -93,7 +93,10 @@ function combineUnitStatuses(context: QueryContext, file: OpenFile, units: reado
   };
 }
 
-/** The status of the unit that applies the file. `units` starts with it, and goes on with those that can only withhold a tick. */
+/**
+ * The status of the unit that applies the file, which is the first of `units`. The others neither fail nor change, but
+ * remove the tick if they were not checked.
+ */
 function describeOwnUnit(context: QueryContext, file: OpenFile, units: readonly PlannedFileUnit[]): PlanStatus | undefined {
   const [ownUnit] = units;
   if (ownUnit === undefined) return undefined;
@@ -106,7 +109,7 @@ function describeOwnUnit(context: QueryContext, file: OpenFile, units: readonly 
   const plans = units.map((unit) => unit.plan);
   const status = describePlanStatus(plans, context.sources.pruning.describeDeletions(build?.file ?? file));
   if (status.icon === "unchanged" || status.icon === "dataLoss" || status.verdict === undefined) return status;
-  // The counts cover the whole unit and not only this file.
+  // Prefix the unit's name, because the counts cover the whole unit and not only this file.
   return { ...status, text: toSanitizedLine(prefixUnitName(getUnitName(plan), status.text)) };
 }
 

@@ -33,11 +33,13 @@ import type { PlanStore } from "../store/planStore.ts";
 export interface Session extends SessionHost, EditorQueries {
   /** The plan of the user's Git changes. Only the editor's session has one. */
   readonly changes?: ChangesQueries;
-  /** The plans that the editor's surfaces read. A session has it together with `changes`. */
+  /** The plans that the lenses, the status and the views read. Set if and only if `changes` is. */
   readonly store?: PlanStore;
 }
 
-/** Answers questions about open files, always for the latest text. Without `findStanding`, a file's own plans stand. */
+/**
+ * Answers questions about open files, always for the latest text. Without `findStanding`, a file's own plans are used.
+ */
 export interface EditorQueries extends ObjectQueries {
   getDiagnostics(uri: string): Promise<readonly FileFinding[]>;
   /** Finds the first document that looks like a manifest and does not parse. */

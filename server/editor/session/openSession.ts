@@ -29,7 +29,7 @@ export function openSession(options: EditorOptions): Session {
     }),
     onChange() {
       session.filesChanged();
-      // No file of the workspace tells which of the checked units lacked the download.
+      // Invalidate all of Check Workspace, since no changed file tells which units were waiting for the download.
       session.store?.check.invalidate();
     },
     onConsentNeeded: (host) => options.onHostNeeded?.(host),
@@ -56,7 +56,7 @@ export function openSession(options: EditorOptions): Session {
   return sources.wrapSession(session);
 }
 
-/** Puts the editor's queries on top of a session for units. */
+/** Adds the editor's queries to a unit session. */
 export function createSession(options: SessionOptions): Session {
   const unitSession = createUnitSession(options);
   return { ...unitSession, ...createEditorQueries(unitSession.queryContext) };

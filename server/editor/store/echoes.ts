@@ -7,7 +7,7 @@ import { formatObjectKey } from "../../../shared/ownership/words.ts";
 import type { FileFinding } from "../../unit/types/public.ts";
 import { identifyFinding } from "./standingFindings.ts";
 
-/** `listOpenFindings` has none for a closed file. */
+/** Drops the echoes whose original finding is shown. `listOpenFindings` returns no findings for a closed file. */
 export async function omitEchoes(
   findings: readonly FileFinding[],
   listOpenFindings: (file: string) => Promise<readonly FileFinding[]>,
@@ -19,7 +19,9 @@ export async function omitEchoes(
   return findings.filter((finding) => finding.homeFile === undefined || !listProblemIds(finding).every((id) => shownIds.has(id)));
 }
 
-/** The loss of a renamed object is found both at that object and at its successor. */
+/**
+ * Identifies a loss of data by its lost objects, since a rename reports it both at the old object and at its successor.
+ */
 function listProblemIds(finding: FileFinding): readonly string[] {
   const { code, lostObjects = [] } = finding;
   return lostObjects.length === 0 ? [identifyFinding(finding)] : lostObjects.map((lost) => `${code} ${formatObjectKey(lost)}`);

@@ -3,7 +3,9 @@ import type { Range } from "../../../shared/manifest/model.ts";
 import type { Plan, UnitFinding } from "../../unit/types/public.ts";
 import type { Changes } from "../background/model.ts";
 
-/** The plans that know the whole commit, at one moment. Immutable: whatever changes them makes a snapshot with a higher version. */
+/**
+ * The plans that cover the whole commit, at one moment. Immutable: each change makes a snapshot with a higher version.
+ */
 export interface PlanSnapshot {
   readonly version: number;
   readonly changes: Changes;
@@ -21,14 +23,14 @@ export interface CheckResult {
   readonly problem?: string;
 }
 
-/** The plans that stand for one file. */
+/** The plans whose results are shown for one file, and where they come from. */
 export interface FileStanding {
   /**
-   * `own`: the open file's own plans have the answer. `commit`: the other units change it. `pending`: the plan of the user's changes is
-   * being made, and only a failure of the file's own stands.
+   * `own`: the open file's own plans are right. `commit`: other units of the commit change the result. `pending`: the
+   * plan of the user's changes is not ready, and only a failure in the file's own plans is shown.
    */
   readonly source: "own" | "commit" | "pending";
-  /** Empty if no plan of the commit has anything to say about the file. With `own`, they have the same answer as the file's own. */
+  /** Empty if no plan of the commit concerns the file. With the source `own`, these agree with the file's own plans. */
   readonly plans: readonly Plan[];
 }
 
@@ -47,7 +49,7 @@ export interface FileSyntaxError {
   readonly documentRange: Range;
 }
 
-/** Decides what stands for an open file, given its own plans. */
+/** Chooses the plans to show for an open file, given its own plans. */
 export type StandingFinder = (ownPlans: readonly Plan[]) => FileStanding;
 
 export interface UnitWithPlans {

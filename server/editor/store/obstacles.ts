@@ -1,6 +1,7 @@
 /**
- * Finds out why there can be no verdict now. Such an obstacle is the newest answer, so it replaces whatever an earlier text, an earlier
- * read or the base revision would say. Only a predicted harm outranks it.
+ * Finds the obstacle that prevents a verdict now, such as a syntax error or an outage. It is newer than any result from
+ * an earlier text, an earlier read or the base revision, so it replaces them, except for a predicted failure or
+ * deletion.
  */
 
 import { createSyntaxFinding, summarize } from "../../unit/plan/public.ts";
@@ -9,7 +10,10 @@ import type { Comparison } from "../background/model.ts";
 import { describeClusterFailure } from "../queries/statusItem.ts";
 import type { Obstacle } from "./model.ts";
 
-/** `ownPlans` are those of an open file, which follow the cluster most closely. `commitPlans` stand for that file, if any do. */
+/**
+ * `ownPlans` are an open file's own, which have the newest live reads. `commitPlans` are those that the store has
+ * chosen for that file, if any.
+ */
 export function findPlanObstacle(ownPlans: readonly Plan[], commitPlans: readonly Plan[]): Obstacle | undefined {
   return findClusterObstacle(ownPlans.flatMap(({ objects }) => objects)) ?? findBuildObstacle([...ownPlans, ...commitPlans]);
 }
@@ -30,7 +34,10 @@ function hasCurrentAnswer({ live }: PlannedObject): boolean {
   return live?.state === "absent" || live?.state === "ownersUnknown" || (live?.state === "live" && live.stale === undefined);
 }
 
-/** The status menu asks for what the other causes lack. */
+/**
+ * The causes that mean that a unit does not build. For the other causes, the status menu asks the user for what is
+ * missing.
+ */
 const buildCauses: readonly Gap["cause"][] = ["tool-missing", "render-failed", "invalid-input", "not-fetched", "unsupported", "too-large"];
 
 function findBuildObstacle(plans: readonly Plan[]): Obstacle | undefined {
@@ -42,13 +49,13 @@ function findBuildObstacle(plans: readonly Plan[]): Obstacle | undefined {
 
 const maxReasonLength = 60;
 
-/** What follows the first colon of a reason is advice or a tool's own words. */
+/** Cuts a reason at its first colon, since advice or a tool's error output follows there. */
 function shortenReason({ shortReason, reason }: Gap): string {
   const [clause = ""] = (shortReason ?? reason).split(": ");
   return clause.length > maxReasonLength ? `${clause.slice(0, maxReasonLength)}…` : clause;
 }
 
-/** Makes a failure of each syntax error that the user's changes have put on disk. One in unsaved text may be half typed. */
+/** Reports each syntax error in a changed, saved file as a failure. An error in unsaved text may just be half typed. */
 export function reportSyntaxErrors(comparison: Comparison, isUnsaved: (file: string) => boolean): Comparison {
   function reportIn(plan: Plan): Plan {
     const findings = plan.leftOut.flatMap(({ file, syntaxError }) => {

@@ -48,12 +48,15 @@ export function isOfChanges({ changes }: PlanSnapshot, unitId: string): boolean 
   return indexPlans(listChangePlans(changes)).byUnitId.has(unitId);
 }
 
-/** Finds what the commit says of a unit. */
+/** Finds a unit's plan in the plan of the user's changes, or else in the result of Check Workspace. */
 export function findCommitPlan({ changes, check }: PlanSnapshot, unitId: string): Plan | undefined {
   return indexPlans(listChangePlans(changes)).byUnitId.get(unitId) ?? indexPlans(check.plans).byUnitId.get(unitId);
 }
 
-/** Finds the plan that covers an open file's own. The editor plans a plain manifest by itself, and the commit with its folder or deployer. */
+/**
+ * Finds the plan that covers an open file's own plan. The unit IDs may differ: the editor plans a plain manifest by
+ * itself, while the commit plans it with its folder or deployer.
+ */
 export function findCoveringPlan(plans: readonly Plan[], { unit }: Plan): Plan | undefined {
   const { file } = unit.declaredAt;
   const hasManifest = ({ objects }: Plan): boolean => objects.some((planned) => planned.file === file);
@@ -66,7 +69,7 @@ export function isCheckCurrent({ check }: PlanSnapshot, { texts }: Plan): boolea
   return !check.isOutdated && (check.editedFiles.size === 0 || !texts.files.some((file) => check.editedFiles.has(file)));
 }
 
-/** Whether a plan of the commit may have a say about a file. If not, the file's own plans need not be made to know what stands. */
+/** Whether a plan of the commit may concern a file. If not, the file's own plans are used without comparing them. */
 export function isKnownToCommit(snapshot: PlanSnapshot, file: string): boolean {
   return listPlansOfFile(listChangePlans(snapshot.changes), file).length > 0 || isKnownToCheck(snapshot, file);
 }
@@ -75,23 +78,24 @@ export function isKnownToCheck({ check }: PlanSnapshot, file: string): boolean {
   return !check.editedFiles.has(file) && listPlansOfFile(check.plans, file).length > 0;
 }
 
-/** Returns the plan that stands for the unit of an open file's own plan: that one, or the commit's. */
+/** Chooses between an open file's own plan and the commit's plan of the same unit. */
 export function chooseUnitPlan(snapshot: PlanSnapshot, ownPlan: Plan): Plan {
   const changePlan = findCoveringPlan(listChangePlans(snapshot.changes), ownPlan);
   if (changePlan !== undefined) return hasSameAnswer(ownPlan, changePlan) || knowsOfFailure(ownPlan, changePlan) ? ownPlan : changePlan;
   const checkedPlan = findCoveringPlan(snapshot.check.plans, ownPlan);
   if (checkedPlan === undefined || !isCheckCurrent(snapshot, checkedPlan) || knowsOfFailure(ownPlan, checkedPlan)) return ownPlan;
-  // Only an open file follows the cluster, so the check counts where that file lacks something.
+  // Check Workspace does not follow changes in the cluster, so prefer it only if the open file's plan lacks objects or
+  // the result depends on other units.
   return lacksObjects(ownPlan) || dependsOnOtherUnits(checkedPlan, ownPlan, snapshot.check.plans) ? checkedPlan : ownPlan;
 }
 
-/** Lists the plans of Check Workspace that stand in place of an open file's own. */
+/** Lists the plans of Check Workspace that replace an open file's own. */
 export function listStandingCheckPlans(snapshot: PlanSnapshot, ownPlans: readonly Plan[]): readonly Plan[] {
   const plans = ownPlans.map((ownPlan) => chooseUnitPlan(snapshot, ownPlan));
   return [...new Set(plans.filter((plan) => !ownPlans.includes(plan) && !isOfChanges(snapshot, plan.unit.id)))];
 }
 
-/** Decides what stands for a file. `ownPlans` are empty if it is closed. */
+/** Chooses the plans to show for a file. `ownPlans` are empty if the file is closed. */
 export function findFileStanding(snapshot: PlanSnapshot, file: string, ownPlans: readonly Plan[]): FileStanding {
   if (snapshot.changes.isOutdated) return { source: "pending", plans: [] };
   const commitPlans = [
@@ -125,12 +129,18 @@ export function listInputFiles({ changes }: PlanSnapshot, plans: readonly Plan[]
   );
 }
 
-/** Whether the other units decide what becomes of an object. Otherwise an open file may know more, such as a release that the user had read. */
+/**
+ * Whether the commit's plan is authoritative for an object. If not, an open file may know more, such as a Helm release
+ * that the user asked to read.
+ */
 export function decidesObject({ unit }: Plan, { notChecked, release }: PlannedObject): boolean {
   return notChecked === undefined && unit.deployer !== undefined && release?.isKnown !== false;
 }
 
-/** Whether an open file's plan has the answer of the commit's. It may lack objects that do not change. */
+/**
+ * Whether an open file's plan agrees with the commit's. Unchanged objects are ignored, since the file's plan may lack
+ * them.
+ */
 function hasSameAnswer(ownPlan: Plan, plan: Plan): boolean {
   if (ownPlan.unit.source.kind !== "files") return describeAnswer(ownPlan) === describeAnswer(plan);
   const [part] = plan.unit.source.kind === "files" ? selectFilePlans([plan], ownPlan.unit.declaredAt.file) : [];
@@ -147,7 +157,10 @@ function knowsOfFailure(ownPlan: Plan, plan: Plan): boolean {
   return listOwnFailures(ownPlan, plan).length > 0;
 }
 
-/** Lists the objects that fail by the open file's plan, if the commit's neither says so nor can rule it out. A loss of data outranks that. */
+/**
+ * Lists the objects that fail in the open file's plan, if the commit's plan neither reports that nor can rule it out.
+ * Empty if the commit's plan loses data, which is more urgent.
+ */
 function listOwnFailures({ objects }: Plan, plan: Plan): readonly PlannedObject[] {
   const failing = objects.filter(({ action, verified }) => action === "fail" || verified?.accepted === false);
   if (failing.length === 0 || isForOtherCluster(plan) || listFindings([plan]).some(losesData)) return [];

@@ -1,4 +1,4 @@
-/** Combines an open file's own findings, which are ready at once, with those of the plans of the commit that stand for it. */
+/** Combines an open file's own findings, which are ready at once, with those of the commit's plans for that file. */
 
 import { groupBy, memoize } from "../../../shared/fieldpath/collections.ts";
 import { computeSpanningEdit } from "../../../shared/manifest/applyEdits.ts";
@@ -23,7 +23,7 @@ import { decidesObject, listPlansOfFile } from "./standing.ts";
 export interface FindingRevision {
   readonly text: string;
   readonly added: readonly FileFinding[];
-  /** The own findings that the plan words or locates otherwise, or that do not hold in the commit, by `identifyFinding`. */
+  /** The IDs (see `identifyFinding`) of the file's own findings that the commit's plan rewords, moves or rules out. */
   readonly overruled: ReadonlySet<string>;
 }
 
@@ -35,7 +35,7 @@ function identifyInUnit(finding: Finding): string {
   return `${finding.object && getObjectId(finding.object)} ${getViewFindingId(finding)}`;
 }
 
-/** An open file adds the folder to the name of a unit that several clusters have. */
+/** Also matches "name (folder)": an open file adds the folder to the name of a unit that several clusters have. */
 function mayBeOfUnit({ unitName }: FileFinding, { unit }: Plan): boolean {
   return unitName === undefined || unitName === unit.name || unitName.startsWith(`${unit.name} (`);
 }
@@ -77,7 +77,7 @@ function isSameFinding(own: FileFinding, finding: PlanFinding, file: string): bo
 
 /** Whether the commit rules out a finding that its plans do not have. */
 function isDecidedByCommit(own: FileFinding, plans: readonly Plan[]): boolean {
-  // Only the open file has the answer of a dry run.
+  // The commit's plans cannot rule out a warning from a dry run, since only the open file knows of dry runs.
   if (own.code === serverWarning.code) return false;
   const unitPlans = plans.filter((plan) => mayBeOfUnit(own, plan));
   const objectId = own.object && getObjectId(own.object);

@@ -1,4 +1,4 @@
-/** Lists the units of Check Workspace and of the open files, each object once, with the plan that stands for it. */
+/** Lists the units of Check Workspace and of the open files. Each object appears once, in the plan chosen for it. */
 
 import { getViewObjectId } from "../../unit/plan/public.ts";
 import type { Plan } from "../../unit/types/public.ts";

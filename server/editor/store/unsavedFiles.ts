@@ -1,4 +1,7 @@
-/** Knows which open files differ from the disk. An edit does not tell: the editor also reports a file that it has reloaded as one. */
+/**
+ * Tracks which open files differ from the disk. Edit events alone do not tell, since the editor also reports reloading
+ * a file as an edit.
+ */
 
 import path from "node:path";
 import { projectConfigName, readTextFile } from "../../io/files/public.ts";
@@ -16,7 +19,7 @@ export interface UnsavedFiles {
 
 interface Texts {
   inEditor: string;
-  /** Undefined if the file is gone or cannot be read. Saving is then not what it lacks. */
+  /** Undefined if the file is gone or cannot be read. Such a file does not count as unsaved. */
   onDisk: string | undefined;
   /** Identifies the newest read, since reads may end out of order. */
   readCount: number;
@@ -57,7 +60,7 @@ export function createUnsavedFiles(onChange: () => void): UnsavedFiles {
       const inEditor = normalize(text);
       const texts = textsByFile.get(file) ?? { inEditor, onDisk: inEditor, readCount: 0 };
       textsByFile.set(file, Object.assign(texts, { inEditor }));
-      // Only the first edit can be a reload, so further typing reads nothing.
+      // Read the disk only while the file counts as saved, when an edit may be a reload. Further typing reads nothing.
       if (!unsavedFiles.has(file) && texts.onDisk !== undefined) void readDisk(file);
       compare(file);
     },

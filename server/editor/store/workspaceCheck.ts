@@ -23,7 +23,7 @@ export interface WorkspaceCheck {
   onEdit(file: string): void;
   onClose(file: string): void;
   onDiskChange(files: readonly string[]): void;
-  /** Call when no prediction holds any more, as after a switch to another cluster. */
+  /** Call when all predictions are invalid, such as after a switch to another cluster. */
   invalidate(): void;
 }
 
@@ -85,7 +85,8 @@ export function createWorkspaceCheck({ createService, readText, onChange }: Chec
       return plans;
     } finally {
       if (inputs === started && problem !== undefined) {
-        // A refresh must neither finish this check, nor reuse a prediction that was cut short.
+        // The check ended early. A refresh must not plan the remaining files, nor reuse a prediction that was cut
+        // short.
         const plannedFiles = new Set(plans.flatMap(({ texts }) => texts.files));
         inputs = { files: files.filter((file) => plannedFiles.has(file)), cache: createPredictionCache() };
         result = { ...result, problem };

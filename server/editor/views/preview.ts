@@ -106,7 +106,7 @@ function buildObjectDiff(
   const findings = planned.findings.filter(({ severity }) => severity === "error" || severity === "warning").slice(0, maxProblemsPerDiff);
   const unitName = getUnitName(plan);
   const isLoss = planned.action === "delete" || planned.action === "replace";
-  // The overview names the unit of an object that comes or goes.
+  // For a created, deleted or replaced object, the overview already names the unit.
   const isUnitNamed = !isLoss && planned.action !== "create" && planned.notChecked === undefined;
   const relatedPlans = plan.isPartial ? [plan] : [plan, ...plans.filter((otherPlan) => otherPlan !== plan)];
   const verdictText = `${isLoss ? "⚠ " : ""}${describeObjectVerdict(planned, relatedPlans, isUnitNamed ? unitName : undefined)}`;

@@ -1,4 +1,4 @@
-/** Words the review: its verdict, one row for each field, and the consequences of the choices. */
+/** Builds the review's content: its verdict, one row for each field, and the consequences of the choices. */
 
 import { labelIntent } from "../../../shared/intents.ts";
 import { composeShortHeadline } from "../../../shared/ownership/finding.ts";
@@ -59,7 +59,10 @@ function toDisputeRow({ id, finding }: ReviewedDispute): ReviewRow {
   };
 }
 
-/** The row's heading has the field's name, and a long path that is repeated hides the values. */
+/**
+ * Replaces a field's path with "it". The row's heading already names the field, and repeating a long path would push
+ * the values out of view.
+ */
 function withoutLongName(text: string, name: string): string {
   return /[.[]/.test(name) ? capitalize(` ${text} `.replace(` ${name} `, " it ").trim()) : text;
 }
@@ -67,7 +70,7 @@ function withoutLongName(text: string, name: string): string {
 function listDisputeRemarks({ dispute, advice }: ReviewedDispute["finding"]): readonly string[] {
   const chosen = dispute.resolutions.find(({ intent }) => intent === dispute.chosen);
   if (chosen !== undefined) {
-    // Without its place, "remove replicas" reads like a change of the cluster.
+    // Without "In your files", an edit such as "remove replicas" would read like a change to the cluster.
     const edits = chosen.editTexts.length === 0 ? [] : [`In your files: ${chosen.editTexts.join(", and ")}`];
     // A take-over may need a step first, or else the former deployer later deletes the object.
     const commandPreviews = chosen.commands.flatMap(({ preview = [] }) => preview);
@@ -78,7 +81,10 @@ function listDisputeRemarks({ dispute, advice }: ReviewedDispute["finding"]): re
   return lead === undefined ? remarks : [lead, ...remarks];
 }
 
-/** The row names the other manager, which "not known" would seem to contradict. */
+/**
+ * Says who changed the field, unless that is unknown: the row names the other manager, and "not known" would seem to
+ * contradict that.
+ */
 function describeKnownAuthor(dispute: ReviewedDispute["finding"]["dispute"]): string | undefined {
   const { evidence } = dispute;
   const author = dispute.changedBy === "unknown" ? undefined : describeAuthor({ ...dispute, evidence: undefined });

@@ -1,4 +1,4 @@
-/** What a review leaves to the user once its files are saved: its commands, and then the apply. */
+/** Lists the steps that the user must take after saving a review's edits: run its commands, and then apply. */
 
 import { listStepsBeforeCommands } from "../../../shared/ownership/finding.ts";
 import { capitalize, toSanitizedLine } from "../../../shared/ownership/words.ts";
@@ -11,7 +11,10 @@ interface CommandLines {
   readonly undoLine?: string | undefined;
 }
 
-/** `lines` are those of the removal's commands, in their order. Empty if the files only need to be applied as usual. */
+/**
+ * `lines` are the command lines of the removal's commands, in the same order. Returns no steps if the files only need
+ * to be applied as usual.
+ */
 export function listReviewSteps(
   { preview, applyLine, verdict, unitName }: UnownedFieldRemoval,
   lines: readonly CommandLines[] = [],

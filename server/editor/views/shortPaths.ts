@@ -28,12 +28,17 @@ function splitWords(text: string): readonly string[] {
   return text.split(/([ :,()])/);
 }
 
-/** An object's `namespace/name` has one slash, and what remains of an address starts with one. */
+/**
+ * A path has at least two slashes, unlike `namespace/name`. A leading slash marks the part of a URL after its colon.
+ */
 function isPath(word: string): boolean {
   return !word.startsWith("/") && word.indexOf("/") < word.lastIndexOf("/");
 }
 
-/** Leaves out folders that tell no path from another: first those like "overlays", then from the left. */
+/**
+ * Replaces folders that all paths share with "…" until the path fits: first generic ones such as "overlays", then from
+ * the left.
+ */
 function shortenPath(path: string, isShared: (segment: string) => boolean): string {
   const segments = path.split("/");
   const folders = [...segments.keys()].slice(0, -1);

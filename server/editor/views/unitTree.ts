@@ -22,7 +22,7 @@ export function buildUnitTree(results: readonly UnitWithPlans[]): readonly Owner
   return sortNodesByUrgency(shortenLabels(unitNodes.sort((a, b) => a.label.localeCompare(b.label))));
 }
 
-/** A narrow view cuts off the end of a path, which is what names an overlay. */
+/** Shortens the paths in labels, since a narrow view would cut off their end, which is what names an overlay. */
 export function shortenLabels(unitNodes: readonly OwnershipTreeNode[]): readonly OwnershipTreeNode[] {
   const shorten = createPathShortener(unitNodes.map(({ label }) => label));
   return unitNodes.map((node) => {

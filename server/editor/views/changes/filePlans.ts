@@ -17,8 +17,8 @@ export function isHarm(finding: PlanFinding): boolean {
 }
 
 /**
- * Lists the plans of the units that read the file or blame it, without those of other clusters. Plain manifests are applied one by one, so
- * only the file's own objects count of them.
+ * Lists the plans of the units that read the file or have a finding in it, except those for other clusters. Plain
+ * manifests are applied one by one, so their plan is reduced to the file's own objects.
  */
 export function selectFilePlans(plans: readonly Plan[], file: string): readonly Plan[] {
   const isInFile = (location: { readonly file: string }): boolean => location.file === file;

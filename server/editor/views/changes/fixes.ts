@@ -6,7 +6,10 @@ import type { FileFix, Plan } from "../../../unit/types/public.ts";
 import { toShownFinding } from "../../store/standingFindings.ts";
 import { listLossFixes } from "./lossFixes.ts";
 
-/** `plans` must be current. `ownFixes` are those of the open file, which follow only the fixes of a loss and are not repeated. */
+/**
+ * Adds the fixes of the planned findings to `ownFixes`, the open file's own, without duplicates. The fixes of a loss of
+ * data come first. `plans` must be current.
+ */
 export function addPlannedFixes(
   ownFixes: readonly FileFix[],
   plans: readonly Plan[],

@@ -26,7 +26,7 @@ import { listLossSteps } from "./lossFixes.ts";
 export type LensesByDocument = ReadonlyMap<number, readonly LocatedLens[]>;
 
 const checkingTitle = "Checking…";
-/** The fix of a loss parses the files that it edits. */
+/** The lenses with a fix are limited, because computing the fix of a loss parses the files that it edits. */
 const maxLossesWithFix = 10;
 
 export function groupByDocument(lenses: readonly LocatedLens[], text: string): LensesByDocument {
@@ -39,7 +39,10 @@ function createDocumentFinder(text: string): (offset: number) => number {
   return (offset) => binarySearch(1, starts.length, (index) => (starts[index] ?? 0) > offset) - 1;
 }
 
-/** Lists the lenses of a file whose standing is known. `ownLenses` are those of its own plans, which also tell of dry runs. */
+/**
+ * Lists a file's lenses once the store has chosen its plans. `ownLenses` come from the file's own plans, which include
+ * the results of dry runs.
+ */
 export function listChangeLenses(
   { file, text, version }: { readonly file: string; readonly text: string; readonly version: number },
   { source, plans }: FileStanding,
@@ -66,7 +69,7 @@ export function listChangeLenses(
     const isOfPlan = ({ unit = plan.unit.id }: LocatedLens): boolean => unit === plan.unit.id;
     return ownLensesByDocument.get(document)?.find(isOfPlan)?.steps ?? [];
   }
-  /** The first verdict of a document is the most urgent. */
+  /** Adds a document's lens unless it has one already, so callers add the most urgent verdict first. */
   function add({ range }: Pick<SourceLocation, "range">, plan: Plan | undefined, title: string, planned?: PlannedObject): void {
     const document = findDocument(range.start);
     const start = objectStarts.get(document) ?? documentStarts[document] ?? 0;
@@ -75,7 +78,7 @@ export function listChangeLenses(
     const steps = stepsByDocument.get(document) ?? listOwnSteps(document, plan);
     const outcome = planned?.action ?? (plan && summarize([plan]).outcome);
     const isLoss = stepsByDocument.has(document);
-    // A loss has a sign of its own.
+    // A loss of data gets no failure icon, since its title starts with a warning sign.
     const isFailure = outcome === "fail" && !isLoss;
     const isDestructive = isLoss || outcome === "delete" || outcome === "replace";
     const caveat = !isLoss && (planned ? [planned] : (plan?.objects ?? [])).some(isComparedWithBase) ? " · no cluster" : "";
@@ -86,7 +89,7 @@ export function listChangeLenses(
   const sortedPlans = [...plans].sort((a, b) => rankByUrgency(summarize([a]).outcome) - rankByUrgency(summarize([b]).outcome));
 
   const ownLosses = losses.filter((finding) => finding.file === file);
-  // A loss that is blamed on another file still follows from this one's unit, and stands at its top.
+  // If all losses of this file's units are located in other files, show them at the top of this one.
   const lossGroups = ownLosses.length > 0 ? groupBy(ownLosses, ({ range }) => findDocument(range.start)) : groupBy(losses, () => 0);
   for (const [document, group] of lossGroups) {
     const [loss, start] = [findDataLoss(plans, group), documentStarts[document] ?? 0];
@@ -110,7 +113,7 @@ export function listChangeLenses(
   }
   const deletingPlans = plans.filter((plan) => summarize([plan]).outcome === "delete");
   for (const { plan, planned } of entries) {
-    // "Would create it" is half of the story for a renamed or generated object.
+    // If the unit also deletes objects, as after a rename, "Would create it" would hide that. Show the unit's summary.
     if (planned.action === "create" && deletingPlans.includes(plan)) add(planned, plan, describeUnit(plan));
     else if (planned.action !== "unchanged") add(planned, plan, describeObject({ plan, planned }), planned);
   }
@@ -121,7 +124,10 @@ export function listChangeLenses(
   return [...lensesByDocument.values()].sort((a, b) => a.range.start - b.range.start);
 }
 
-/** Keeps the lenses where they were, so that lines do not jump, but takes back their verdicts. A failure of the typed object stands. */
+/**
+ * Replaces the lenses' verdicts with "Checking…", and keeps the lenses in place so that lines do not jump. A failure in
+ * the file's own plans is still shown.
+ */
 export function listOutdatedLenses(ownLenses: readonly LocatedLens[], lastLenses: LensesByDocument, text: string): readonly LocatedLens[] {
   const [ownByDocument, starts] = [groupByDocument(ownLenses, text), findDocumentStarts(text)];
   const keptLenses = [...lastLenses].flatMap(([document, [lens]]) => {

@@ -18,7 +18,7 @@ import type {
 } from "../../../unit/types/public.ts";
 import { toShownFinding } from "../../store/standingFindings.ts";
 
-/** Each step parses its file, and the editor asks for fixes whenever the cursor moves. */
+/** The steps are limited, because each parses its file, and the editor asks for fixes whenever the cursor moves. */
 const maxSteps = 40;
 
 /** `plans` must be current, and not folded. The losses at one place are one problem, so a fix covers all of them or is not offered. */
@@ -62,7 +62,10 @@ export function linkLossFixes(
   return hover.fixes.length > 0 ? hover : { ...hover, fixes: links, fixLinksOffset: offset };
 }
 
-/** Offers the first fix of a loss in its lens, and says which edit that is about, since a removed entry has no line to underline. */
+/**
+ * Offers the first fix of a loss in its lens. The title names the edit that causes the loss, since a removed entry has
+ * no line to underline.
+ */
 export function listLossSteps(
   plans: readonly Plan[],
   openFile: { readonly file: string; readonly text: string; readonly version: number },

@@ -8,7 +8,10 @@ export function isOldError({ isPreexisting, severity }: PlanFinding): boolean {
   return isPreexisting === true && severity === "error";
 }
 
-/** A plain apply goes on with the next object after a failure. A controller or a release may stop. */
+/**
+ * Whether one failure may stop the whole unit, as with a controller or a Helm release. `kubectl apply` continues with
+ * the next object.
+ */
 export function isAppliedAsWhole({ unit }: Plan): boolean {
   return unit.deployer !== undefined || unit.source.kind === "chart";
 }
@@ -28,13 +31,18 @@ function omitOldErrors(plan: Plan, isOmitted: (finding: PlanFinding) => boolean)
   return { ...plan, findings: plan.findings.filter(isKept), objects: plan.objects.flatMap(omitFrom) };
 }
 
-/** The plan of what the changes cause. An old error stays only if it is all that blocks one of them. */
+/**
+ * Reduces a plan to what the user's changes cause. A preexisting error is kept if it alone blocks one of the changes.
+ */
 export function selectCausedByChanges(plan: Plan, isAlwaysKept: (finding: PlanFinding) => boolean = () => false): Plan {
   const blockers = new Set(listBlockers(plan));
   return omitOldErrors(plan, (finding) => !isAlwaysKept(finding) && !blockers.has(finding));
 }
 
-/** Lists the old errors that are all that blocks a change: that of the whole unit, or of one object where each is applied by itself. */
+/**
+ * Lists the preexisting errors that block a change which has no error of its own: per unit, or per object if the unit's
+ * objects are applied one by one.
+ */
 export function listBlockers(plan: Plan): readonly PlanFinding[] {
   function selectBlockers(findings: readonly PlanFinding[]): readonly PlanFinding[] {
     const errors = findings.filter(({ severity }) => severity === "error");

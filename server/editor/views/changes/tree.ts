@@ -80,7 +80,8 @@ export function buildChangesTree(changes: Changes, unsavedFiles: readonly string
   const isStatedByRows = verdict.outcome === "fail" ? harms.length > 0 : isOnlyCount(verdict, notChecked.length);
   const isStatedElsewhere = units.length === 0 ? isStatedByRows : units.length <= maxUncountedRows;
   const base = `since ${formatList([...new Set(comparisons.map(({ ref }) => ref))])}`;
-  // A row that comes and goes with each keystroke would move the others.
+  // Show "Checking…" in the header if there is no verdict row: a row that appears with each keystroke would move the
+  // others.
   const header = [base, ...(isOutdated && isStatedElsewhere ? [checkingNode.label] : listPlaces(plans, isSimulated))].join(" · ");
   const nodes = [
     ...harms,
@@ -115,19 +116,24 @@ function isOnlyCount({ label }: OwnershipTreeNode, notCheckedCount: number): boo
   return notCheckedCount > 0 && ["Not checked", `${notCheckedCount} not checked`].includes(label);
 }
 
-/** The deleted object has a row of its own. */
+/** Whether a finding only says that an object is deleted. It needs no warning row, since the object has its own row. */
 function isPlainDeletion({ code, verdict, isDeferred: isLater }: PlanFinding): boolean {
   return code === removesObject.code && verdict === "changes" && !isLater;
 }
 
-/** An all-clear may not hold for the files on disk. */
+/**
+ * Adds "once you save …" to an all-clear that depends on unsaved files, since it may not hold for the files on disk.
+ */
 function noteUnsavedFiles(verdict: OwnershipTreeNode, { comparisons }: Changes, unsavedFiles: readonly string[]): OwnershipTreeNode {
   const files = unsavedFiles.filter((file) => comparisons.some(({ changedFiles }) => changedFiles.includes(file)));
   if (files.length === 0 || verdict.outcome !== undefined) return verdict;
   return { ...verdict, description: toSanitizedLine(`once you save ${formatList(files.map((file) => path.basename(file)))}`) };
 }
 
-/** Says what the plans compare with. Answers from before an outage or beside a refusal are kept, and may show a conflict. */
+/**
+ * Names the clusters that the plans compare with. During an outage or a partial refusal, the objects that were read are
+ * kept and may show a conflict, so their cluster is named too.
+ */
 function listPlaces(plans: readonly Plan[], isSimulated: boolean): readonly string[] {
   const isOfBase = ({ live }: PlannedObject): boolean =>
     live !== undefined && "source" in live && live.source.from === "cluster" && live.source.isSimulated === true;
@@ -137,7 +143,10 @@ function listPlaces(plans: readonly Plan[], isSimulated: boolean): readonly stri
   return places.length === 0 ? ["no cluster"] : ["no cluster for some objects", `the others as last read from ${formatList(places)}`];
 }
 
-/** Names the file, since a bare count would be taken for that of the file beside the view. */
+/**
+ * Groups the preexisting problems, and names their file if they share one. A bare count would seem to be about the file
+ * in the active editor.
+ */
 function buildOldProblemsNode(nodes: readonly OwnershipTreeNode[]): readonly OwnershipTreeNode[] {
   const [uri, otherUri] = new Set(nodes.flatMap(({ source }) => source?.uri ?? []));
   const sentence = describeOldProblems(nodes.length);
@@ -181,7 +190,10 @@ function createGroup(
   return children.length === 0 ? [] : [createNote(id, label, { ...look, children: makeIdsUnique(children) })];
 }
 
-/** The verdict has no tick: it is about the changes, and would be read as one on the file beside it, which may have old problems. */
+/**
+ * Builds the verdict row. It has no tick, which would seem to be about the file in the active editor, and that file may
+ * have preexisting problems.
+ */
 function describeVerdict({ comparisons }: Changes, plans: readonly Plan[], notCheckedCount: number): OwnershipTreeNode {
   if (plans.length === 0 && notCheckedCount > 0) return createNote("verdict", "Not checked", { outcome: "notChecked" });
   const fileCount = comparisons.reduce((count, { changedFiles }) => count + changedFiles.length, 0);
@@ -217,7 +229,7 @@ function buildBlockedNode(plan: Plan): readonly OwnershipTreeNode[] {
   const blockers = buildFindingNodes([plan], ({ blocksChange }) => blocksChange === true);
   const tooltip = toSanitizedLine(`${plan.unit.name}: your change is ${describeBlockers(count)}`);
   const look = { description: plan.unit.name, tooltip, outcome: "fail", isExpanded: true } as const;
-  // The whole sentence would be cut off before its point.
+  // Use a short label, since a narrow view would cut off the tooltip's sentence before "blocked".
   return createGroup(`blocked ${plan.unit.id}`, `Blocked by ${formatCount(count, "old problem")}`, look, blockers);
 }
 
@@ -232,7 +244,7 @@ function buildFindingNodes(plans: readonly Plan[], isWanted: (finding: PlanFindi
     const isFailure = isHarm(finding) && finding.verdict === "fails";
     const headline = composeHeadlineWithField(finding, isFailure);
     const place = describeDeletedFile(finding.remedies) ?? `${path.basename(finding.file)}:${source.range.start.line + 1}`;
-    // A unit that does not build has no row of its own.
+    // Name the unit here, since a unit that does not build has no row of its own.
     const unitName = isFailure && finding.object === undefined ? getUnitName(plan) : undefined;
     return createNote(`${finding.code} ${finding.file}`, loss === undefined ? headline : describeDataLoss(loss), {
       description: unitName === undefined ? place : `${place} · ${unitName}`,
@@ -271,7 +283,7 @@ function buildRejectionNodes(plan: Plan): readonly OwnershipTreeNode[] {
   });
 }
 
-/** So few rows are taken in at a glance. */
+/** Up to this many rows need no summary of their counts. */
 const maxUncountedRows = 3;
 
 function buildUnitNode(plan: Plan): readonly OwnershipTreeNode[] {
@@ -358,7 +370,10 @@ function listUncheckedRows(plan: Plan): readonly UncheckedRow[] {
   return isForOtherCluster(plan) ? rows.slice(0, 1).map((row) => ({ ...row, node: { ...row.node, label } })) : rows;
 }
 
-/** Names each changed file that a plan counts as not checked below the first row with its reason, unless it is an object's own manifest. */
+/**
+ * Nests each changed file that a plan counts as not checked under the first row with the same reason. A file that
+ * already has a row as an object's manifest is skipped.
+ */
 function nestCountedFiles(rows: readonly UncheckedRow[], files: readonly ChangedFile[]): readonly OwnershipTreeNode[] {
   const manifestUris = new Set(rows.flatMap(({ node }) => (node.kind === "object" ? node.source?.uri : [])));
   const filesByReason = groupBy(
