@@ -80,7 +80,7 @@ export interface UnitChanges {
   findUnresolvedChange(unit: ApplyUnit): string | undefined;
   readonly uses: UnitUses;
   readonly records: BuildRecords;
-  /** The changed files that only a build could show to be inputs. */
+  /** The changed documentation files, such as a README. They count as inputs only if a build reads them. */
   readonly documentation: ReadonlySet<string>;
   /** Finds an input of a unit, of the base or the head, that cannot be read in the base. */
   findUnreadableInput(unit: ApplyUnit): Promise<BaseGap | undefined>;
@@ -97,7 +97,7 @@ interface UnitPair {
 
 interface Comparison {
   readonly isAffected: boolean;
-  /** Such a unit fails whatever its project allows. */
+  /** A unit that fails to build is not affected by a change of its AppProject, since it fails either way. */
   readonly failsToBuild: boolean;
   readonly children: readonly UnitPair[];
   /** The changed objects that other units may refer to. */
@@ -144,8 +144,9 @@ export async function findAffectedUnits(sides: Sides): Promise<UnitChanges> {
   const records = await createBuildRecords(sides);
 
   /**
-   * A parent outside the run is not visited, although its patches change the unit. The manual install of a folder that applies itself
-   * counts only for the unit that it declares, which builds the same folder for all below it.
+   * Whether the change reaches an ancestor that is not selected. That ancestor is never compared, although its patches
+   * may change the unit. A bootstrap ancestor (the manual install of a folder that applies itself) counts only as the
+   * direct parent, since the unit that it declares builds the same folder for all descendants.
    */
   const hasReachedOuterParent = ({ parent }: ApplyUnit): boolean =>
     listUnitAndAncestors(parent).some(
@@ -160,13 +161,15 @@ export async function findAffectedUnits(sides: Sides): Promise<UnitChanges> {
     hasReachedOuterParent(unit) ||
     hasChangedProject(unit);
 
-  /** A project decides what its Applications may sync, which no rendering shows. */
+  /** Whether the unit's AppProject changed. That can forbid a sync without changing any rendering. */
   function hasChangedProject({ deployer }: ApplyUnit): boolean {
     const project = deployer && getSettingsObjectKeys({ ...deployer, namespace: "" }).project;
     return project !== undefined && reach.hasChanged(`${project.kind} ${project.name}`);
   }
 
-  /** Helm values from a Secret are never read, so only its name tells. */
+  /**
+   * Whether a Secret that the unit refers to changed. Helm values in a Secret are never read, so no rendering shows it.
+   */
   const hasChangedSecret = ({ declaration }: ApplyUnit): boolean =>
     declaration?.references?.some((reference) => reference.startsWith("Secret ") && reach.hasChanged(reference)) === true;
 
@@ -193,7 +196,7 @@ export async function findAffectedUnits(sides: Sides): Promise<UnitChanges> {
     ]);
     const listReferenceable = (built: BuiltUnit | undefined): readonly Value[] =>
       (built?.rendered?.rendering.objects ?? []).map(getStableValue).filter(isReferenceable);
-    // A unit that is known to differ is built in the base only to tell which other units do.
+    // If the unit is known to differ, build its base only to compare its children and the objects that others refer to.
     const before = builtFormer ?? (after.children.length + listReferenceable(after).length > 0 ? await buildFormer() : undefined);
     const children = pairChildren(after, before);
     const keptIds = new Set(children.map((child) => child.former?.id));
@@ -211,7 +214,8 @@ export async function findAffectedUnits(sides: Sides): Promise<UnitChanges> {
       if (haveOtherOutput(was, is, revision) || haveOtherComments(was, is, revision)) return true;
       if (is.rendering.objects.some(({ value }) => usesVariable(value, changedVariables))) return true;
       if ((await findUnusedValues(is, was)).length > 0) return true;
-      // The controller may get the new files before an object that it looks up, although both together render as before.
+      // Equal renderings are not enough if both the files and a referenced object changed: the controller may get the
+      // new files while the referenced object is still the old one.
       if (!isPartlyKnown(is.rendering)) return references.length > 0 && hasChangedInput(sides, changedInputs, is.unit, was.unit);
       return (
         references.length > 0 || hasChangedSecret(is.unit) || (!is.isPinned && hasChangedInput(sides, changedInputs, is.unit, was.unit))
@@ -321,7 +325,10 @@ function findFormerOfLiveUnit({ selections }: UnitTree, { declaration, tool, nam
   return [...selections.values()].find(({ unit }) => unit.tool === tool && unit.name === name)?.unit;
 }
 
-/** Such a unit need not be new if the base lacks it: the change may only have removed what used its files. */
+/**
+ * Whether a unit only groups files that nothing else uses. If the base lacks such a unit, its objects need not be new:
+ * the change may only have removed the unit that used the files.
+ */
 function standsForFiles({ source, declaration }: ApplyUnit): boolean {
   return source.kind === "files" || (source.kind === "unavailable" && declaration === undefined);
 }

@@ -28,7 +28,10 @@ import { getUnitOrdering } from "./unitOrder.ts";
 export interface Commit {
   /** Returns the unit's run if no other unit can change it. `deletions` are the plans of what its generators delete. */
   add(unit: CommitUnit, deletions: readonly PredictedUnit[]): PredictedUnit | undefined;
-  /** Returns the run of a unit that the commit leaves as it is. Others may still refer to its objects. */
+  /**
+   * Returns the run of a unit that the commit does not affect, and keeps it because other units may refer to its
+   * objects.
+   */
   addUnaffected(prediction: PredictedUnit): PredictedUnit;
   /** Returns the runs that were held back. Call it once all units are added. */
   finish(context: CommitContext, references: ReferenceContext): Promise<readonly PredictedUnit[]>;
@@ -37,7 +40,9 @@ export interface Commit {
 /** `concurrency` limits how many units are predicted again at once. */
 export function createCommit(concurrency: number): Commit {
   const orderedUnits: CommitUnit[] = [];
-  /** The other units: those that wait for what the rest offers and needs, and those that do not. */
+  /**
+   * The unordered units. Those in `openRuns` wait until references are resolved, and those in `finishedRuns` are done.
+   */
   const [openRuns, finishedRuns]: [PredictedUnit[], PredictedUnit[]] = [[], []];
 
   function settle(run: PredictedUnit): PredictedUnit {
@@ -50,7 +55,7 @@ export function createCommit(concurrency: number): Commit {
       const run = runUnit(unit.prediction);
       const isOrdered = getUnitOrdering(unit.prediction.unit) !== undefined && !isForOtherCluster(unit.prediction);
       if (isOrdered) orderedUnits.push(unit);
-      // A generated unit of another name may take over what these delete.
+      // Order a generator's deletions too, since a generated unit with a new name may take over the deleted objects.
       for (const prediction of deletions) orderedUnits.push({ prediction, prerequisites: [], predictAgain: async () => prediction });
       if (isOrdered) return undefined;
       return hasOpenReferences(run) ? void openRuns.push(run) : settle(run);

@@ -82,7 +82,7 @@ export async function simulateBase(sides: Sides, changes: UnitChanges): Promise<
     if (gap !== undefined)
       appliedById.set(unit.id, { unit, objects: [], outcome: "unknown", gaps: [gap], controller: undefined, release: undefined });
   }
-  /** The generators that could not be expanded in the base. One that stays so has a gap of its own in the head. */
+  /** The removed generators that could not be expanded in the base. One that remains gets its own gap in the head. */
   const unexpandedNames = new Set(
     [...appliedById.values()].flatMap(({ unit, outcome }) =>
       outcome !== "built" && isGenerator(unit.declaration?.value ?? null) && !findSuccessor(unit) ? unit.name : [],
@@ -118,10 +118,12 @@ export async function simulateBase(sides: Sides, changes: UnitChanges): Promise<
       const object = ownObjects.get(id) ?? objectsById.get(id)?.find(({ applied }) => isInSameCluster(applied))?.object;
       const candidates = unitsByControllerId.get(id) ?? [];
       const { controller } = candidates.find((other) => other === own) ?? candidates.find(hasSameRoot) ?? {};
-      // What a parent without a build would have made of a child's written object is not known. With a note, the build is an earlier commit's.
+      // If this unit did not build in the base, its version of a child's deployer object is unknown, so do not use the
+      // written one. A `note` means that only an earlier commit built.
       const isUnbuilt = own !== undefined && (own.outcome !== "built" || own.note !== undefined);
       if (object === undefined && isUnbuilt && controller !== own.controller) return undefined;
-      // The written object lacks defaults and tracking labels, which would look like changes to the unit that applies it.
+      // Do not fall back to the deployer object as written: it lacks defaults and tracking labels, which the unit that
+      // applies it would then seem to add.
       if (ownObjects.has(id) && object?.value === undefined && controller !== own?.controller) return object;
       if (controller !== undefined) return withStatus(object?.value === undefined ? controller : object, controller.status);
       if (object?.value === undefined || !isGenerator(object.value)) return object;

@@ -44,18 +44,18 @@ interface FollowedFile {
   readonly file: string;
   text: string;
   version: number;
-  /** What the last plan said, which stands in while the next is made. */
+  /** The last plan's revision of the file's findings, which is shown until the next plan is ready. */
   revision?: FindingRevision & { readonly ownIds: ReadonlySet<string> };
   lenses?: LensesByDocument;
   hadStatus?: boolean;
-  /** Set once it is known what applies the file. Until then its own verdict may be about another object. */
+  /** Set once the file's applier is known. Until then the file's own verdict may be about another object. */
   isRead?: boolean;
   wasHeldBack?: boolean;
   /** Set if its findings depend on which other files are open. */
   hasEchoes?: boolean;
 }
 
-/** The time that a file's live objects get to themselves, before the base is read. */
+/** How long reading the base is delayed after a file is opened, so that the file's live objects are read first. */
 const firstVerdictMs = 1_000;
 
 export function withChanges(session: Session, getOptions: () => WorkspaceOptions, liveReads: LiveReads): Session {
@@ -100,7 +100,7 @@ export function withChanges(session: Session, getOptions: () => WorkspaceOptions
     if (followed === undefined) return findings;
     followed.hasEchoes = findings.some(({ homeFile }) => homeFile !== undefined);
     const distinctFindings = await omitEchoes(findings, listOpenFindings);
-    // Typing must not wait for more than its own findings.
+    // For an unsaved file, skip the search for a syntax error, which would delay the findings while the user types.
     if (store.unsavedFiles.has(followed.file) || holdBack(followed) || findings.some(({ code }) => code === buildFails.code))
       return distinctFindings;
     const obstacle = await store.findSyntaxObstacle(uri, followed.file);
@@ -263,7 +263,8 @@ export function withChanges(session: Session, getOptions: () => WorkspaceOptions
       if (files?.length !== 0) session.filesChanged(files);
       if (files !== undefined) store.check.onDiskChange(files);
       store.unsavedFiles.onDiskChange(files);
-      // Without paths, the cause is a download, and saved live objects need not be in Git.
+      // An event without paths may be a finished download. That and a change of saved live objects, which need not be
+      // in Git, both invalidate the plans like a change of the cluster.
       if (files?.some(session.holdsLiveObjects)) invalidatePlans("cluster");
       else tracker.invalidate(files === undefined ? "cluster" : "disk");
     },

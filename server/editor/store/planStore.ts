@@ -40,11 +40,14 @@ export interface PlanStore {
   readonly unsavedFiles: UnsavedFiles;
   /** Returns the latest snapshot without waiting. */
   getSnapshot(): PlanSnapshot;
-  /** Decides what stands for an open file. The snapshot is taken last, so it is not older than the file's own plans. */
+  /**
+   * Chooses the plans to show for an open file. The snapshot is taken last, so it is not older than the file's own
+   * plans.
+   */
   readFile(uri: string, file: string): Promise<FileStanding & { readonly snapshot: PlanSnapshot }>;
   /** Finds why an open file's text has no verdict, whatever its plans say. */
   findSyntaxObstacle(uri: string, file: string): Promise<Obstacle | undefined>;
-  /** Finds why the plans that stand for an open file are no verdict on the cluster. */
+  /** Finds an outage, a missing connection or a failed build that keeps an open file's plans from being a verdict. */
   findPlanObstacle(uri: string, standing: FileStanding): Promise<Obstacle | undefined>;
   /** Lists the unsaved files on which an open file's verdict rests. */
   listUnsavedInputs(uri: string, file: string, standing: FileStanding): Promise<readonly string[]>;
@@ -95,7 +98,7 @@ export function createPlanStore({ session, changes, findOpenText }: StoreSources
   const check = createWorkspaceCheck({ createService: () => session.createService(), readText, onChange: announce });
   changes?.onChange(announce);
   let latest: PlanSnapshot = { version: 0, changes: noChanges, check: check.get() };
-  /** The details go when the plan that they belong to is replaced. */
+  /** Keyed weakly, so that the details are dropped when their plan is replaced. */
   const detailsByPlan = new WeakMap<Plan, Map<string, Plan>>();
 
   /** The tracker's plan, and the same with its syntax errors as failures. */
@@ -181,7 +184,8 @@ export function createPlanStore({ session, changes, findOpenText }: StoreSources
     async findSyntaxObstacle(uri, file) {
       const error = await session.getSyntaxError(uri);
       if (error === undefined || !unsavedFiles.has(file)) return error && { kind: "syntax", ...error };
-      // Without a plan of the changes, nothing waits for a pause in typing. Only an all-clear is then taken back.
+      // Without a plan of the changes, nothing waits for a pause in typing, so keep the last result of a half-typed
+      // file unless that is "not checked".
       const keepsLastAnswer =
         getSnapshot().changes.comparisons.length === 0 &&
         summarize(await session.getPlans(uri, { objectFindings: false })).outcome !== "notChecked";

@@ -234,7 +234,10 @@ function createSettingHandlers({ sources, refresher, scheduler, filesChanged }: 
   };
 }
 
-/** A waiting file holds several promises and closures. With thousands at once, collecting them takes longer than the analysis. */
+/**
+ * Limits the files that wait for reads at once. Each holds several promises and closures, and garbage-collecting
+ * thousands takes longer than the analysis.
+ */
 const maxWaitingFiles = 512;
 
 type Waits = Pick<UnitSession, "hasLiveObjects" | "whenFilesAreRead" | "waitForLiveReads" | "waitForAllLiveReads">;
@@ -271,7 +274,7 @@ function createWaits(parts: SessionParts): Waits {
       const groups = Array.from({ length }, (_, index) => uris.slice(index * maxWaitingFiles, (index + 1) * maxWaitingFiles));
       for (const group of groups) {
         const startedCount = group.flatMap((uri) => openFiles.get(uri) ?? []).filter(scheduler.startReads).length;
-        // Reads share a LIST only if they start in one turn of the event loop. Without any, other work may have a turn.
+        // Reads share a LIST only if they start in the same turn of the event loop, so yield only if none was started.
         if (startedCount === 0 && groups.length > 1) await setImmediate();
       }
       for (const group of groups) await Promise.all(group.map(waitForLiveReads));
