@@ -6,7 +6,7 @@ import { readObjectKey } from "../../../shared/manifest/objectKey.ts";
 import { getUpToDateLiveObject } from "../../../shared/ownership/snapshot.ts";
 import { formatList, formatObjectKey } from "../../../shared/ownership/words.ts";
 import { getClusterLookupNamespace } from "../../../shared/ownership/writes/sentObject.ts";
-import type { ClusterTarget, ObjectKey, ObjectList } from "../../io/cluster/ports.ts";
+import type { ClusterTarget, ListFailure, ObjectKey, ObjectList } from "../../io/cluster/ports.ts";
 import { formatKindNamespaceName } from "../../io/files/public.ts";
 import {
   findGeneration,
@@ -39,7 +39,7 @@ export function createGeneratorDeletionQueries(context: QueryContext): Pick<Unit
     target: ClusterTarget,
     owner: Value,
     key: ObjectKey,
-  ): Promise<{ readonly objects: readonly Value[]; readonly problem: string | undefined }> {
+  ): Promise<{ readonly objects: readonly Value[]; readonly failure: ListFailure | undefined }> {
     const isOwned = (object: Value): boolean =>
       stringAt(object, "kind") === resource.kind &&
       isOwnedBy(object, owner) &&
@@ -56,7 +56,7 @@ export function createGeneratorDeletionQueries(context: QueryContext): Pick<Unit
       [...clusterObjects.filter(isOwned), ...savedObjects].map((object) => [formatKindNamespaceName(object), object]),
     );
     const objects = [...objectsByKey.values()].filter((object) => stringAt(object, "metadata", "deletionTimestamp") === undefined);
-    return { objects, problem: "problem" in list ? list.problem : undefined };
+    return { objects, failure: "problem" in list ? list : undefined };
   }
 
   return {
@@ -71,18 +71,18 @@ export function createGeneratorDeletionQueries(context: QueryContext): Pick<Unit
       const liveSource = planned.live?.state === "live" || planned.live?.state === "ownersUnknown" ? planned.live.source : undefined;
       const namespace = planned.object.namespace ?? (liveSource && getClusterLookupNamespace(liveSource)) ?? target.namespace;
       const generatorKey = { ...planned.object, namespace };
-      const { objects: ownedObjects, problem } = await listOwnedObjects(generation, target, value, generatorKey);
+      const { objects: ownedObjects, failure } = await listOwnedObjects(generation, target, value, generatorKey);
       const findListingGap = (): NotCheckedReason | undefined => {
         // A generator without a live object either owns nothing or is itself reported as not checked.
-        if (problem === undefined || liveSource === undefined || policy.notPrunedReason !== undefined) return undefined;
+        if (failure === undefined || liveSource === undefined || policy.notPrunedReason !== undefined) return undefined;
         const subject = `the ${generation.resource.kind}s of ${policy.unit}`;
         if (liveSource.from === "file")
           return ownedObjects.length > 0
             ? undefined
             : { cause: "no-live-object", reason: `none of ${subject} is saved`, nextStep: "Save them too" };
         return {
-          cause: "not-permitted",
-          reason: `${subject} could not be listed: ${problem}`,
+          cause: failure.isDenied ? "not-permitted" : "unreachable",
+          reason: `${subject} could not be listed: ${failure.problem}`,
           nextStep: `Check that kubectl can list ${generation.resource.plural} in ${namespace ?? "all namespaces"}`,
         };
       };

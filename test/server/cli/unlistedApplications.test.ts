@@ -65,6 +65,15 @@ test.each<[string, ObjectList, string[], string[]]>([
   expect(await check(await save(createClient(list)))).toEqual({ deleted, gaps });
 });
 
+test.each<[string, ObjectList]>([
+  ["not-permitted", denial],
+  ["unreachable", { problem: "connection refused" }],
+])("a list that fails has the cause %s", async (cause, list) => {
+  const { root: cwd } = folderWith({ "set.yaml": JSON.stringify(createSet()) });
+  const { units } = JSON.parse((await cli(`check ${inputs} -o json`, { cwd, client: createClient(list) })).stdout);
+  expect(units[0].notChecked).toMatchObject([{ cause }]);
+});
+
 test("a set that is new, or may not delete, needs no list", async () => {
   expect((await check(createClient(denial, false))).gaps).toEqual([]);
   expect((await check(createClient(denial), createSet({ syncPolicy: { applicationsSync: "create-update" } }))).gaps).toEqual([]);
