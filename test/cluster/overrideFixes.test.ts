@@ -79,8 +79,12 @@ spec:
           image: "example.test/app:${tag}"
 `;
 
-const patchesIn = (file: string): readonly string[] =>
-  ["leave replicas", "take-theirs image", "take-theirs tolerations"].map((edit) => `${edit} in ${file}`);
+/** A merge patch would reorder the containers and merge the list, so those edits always go into the kustomization. */
+const patchesIn = (fileOfReplicas: string): readonly string[] => [
+  `leave replicas in ${fileOfReplicas}`,
+  "take-theirs image in kustomization.yaml",
+  "take-theirs tolerations in kustomization.yaml",
+];
 
 async function changeInCluster(name: string, scaler: string): Promise<unknown> {
   await kubectl(`patch deployment/${name} --subresource=scale --type=merge -p {"spec":{"replicas":5}} --field-manager=${scaler}`);
