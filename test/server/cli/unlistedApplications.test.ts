@@ -70,8 +70,8 @@ test.each<[string, ObjectList]>([
   ["unreachable", { problem: "connection refused" }],
 ])("a list that fails has the cause %s", async (cause, list) => {
   const { root: cwd } = folderWith({ "set.yaml": JSON.stringify(createSet()) });
-  const { units } = JSON.parse((await cli(`check ${inputs} -o json`, { cwd, client: createClient(list) })).stdout);
-  expect(units[0].notChecked).toMatchObject([{ cause }]);
+  const { units }: JsonReport = JSON.parse((await cli(`check ${inputs} -o json`, { cwd, client: createClient(list) })).stdout);
+  expect(units.flatMap(({ notChecked }) => notChecked)).toMatchObject([{ cause }]);
 });
 
 test("a set that is new, or may not delete, needs no list", async () => {
