@@ -4,7 +4,7 @@
  */
 
 import path from "node:path";
-import { projectConfigName, readTextFile } from "../../io/files/public.ts";
+import { findReadRefusal, projectConfigName, readTextFile } from "../../io/files/public.ts";
 
 export interface UnsavedFiles {
   has(file: string): boolean;
@@ -45,6 +45,9 @@ export function createUnsavedFiles(onChange: () => void): UnsavedFiles {
     const texts = textsByFile.get(file);
     if (texts === undefined) return;
     const readCount = ++texts.readCount;
+    // A link may lead out of the workspace. Its text when it was opened or saved stands in for the disk.
+    const refusal = await findReadRefusal(file, { root: path.dirname(file) }).catch(() => undefined);
+    if (refusal?.cause === "link") return;
     const text = await readTextFile(file, maxFileBytes).catch(() => undefined);
     if (texts.readCount !== readCount) return;
     texts.onDisk = text === undefined ? undefined : normalize(text);
