@@ -104,7 +104,7 @@ data:
   const [given] = snapshots;
   if (given?.live.state !== "live") throw new Error("the fixture has no live object");
   const lines = buildLiveObjectHover(given, given.live.live, cursor)?.markdown.split("  \n");
-  expect(lines).toEqual([expect.stringMatching(/^Set by `other` \(Apply\) · last write 3 h/), "Also set by kubectl edit"]);
+  expect(lines).toEqual([expect.stringMatching(/^Set by `other` · applies server-side · last write 3 h/), "Also set by kubectl edit"]);
 });
 
 const scaled = (owners: string, options = ""): string =>
@@ -124,7 +124,7 @@ test("the owner that wrote last comes first", () => {
     );
     return { ...given, live: { ...given.live, live: { ...given.live.live, managedFields } } };
   });
-  expect(lines[0]).toMatch(/^Set by kubectl edit · `kubectl-edit` \(Update\) · an edit by hand · last write 1 h/);
+  expect(lines[0]).toMatch(/^Set by kubectl edit · `kubectl-edit` · an edit by hand · last write 1 h/);
   expect(lines).toContain('Also set by "ops"');
 });
 

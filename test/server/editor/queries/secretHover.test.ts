@@ -35,7 +35,7 @@ const liveSecret = {
 
 test.each([
   ["user", /^Set by this file · `ci`$/],
-  ["token", /Set by `rotator` \(Update\)$/],
+  ["token", /Set by `rotator`$/],
   ["region", /^Not in the cluster yet$/],
 ])("the hover on the stringData key %s describes the key of data that stores it", async (key, expected) => {
   const { session, open } = startSession({ "live/login.json": JSON.stringify(liveSecret) }, { settings: { live: { files: ["live/*"] } } });
