@@ -43,6 +43,11 @@ function countClaims(objects: Recording["after"]): number {
   return objects.filter(({ kind }) => kind === "PersistentVolumeClaim").length;
 }
 
+/** A unit can have several gaps with the same cause. */
+function countGaps({ gaps }: Result, gap: string): number {
+  return gaps.filter((other) => other === gap).length;
+}
+
 function listSides({ commit, previousFiles }: Recording): Readonly<Record<"base" | "head", Files>> {
   return { base: commit.repository?.parent ?? { ...commit.files, ...previousFiles }, head: commit.files };
 }
@@ -91,7 +96,8 @@ test("a spoiled input never turns a failure or a data loss into a pass without a
       const spoiledFiles = { ...sides[side], [file]: spoilers[spoiler](sides[side][file] ?? "") };
       const spoiled = await check(recording, { ...sides, [side]: spoiledFiles }, mode);
       // A gap that the intact commit has too does not account for what was lost.
-      expect(spoiled.fails || spoiled.gaps.some((gap) => !intact.gaps.includes(gap)), nameCase(recording)).toBe(true);
+      const hasNewGap = spoiled.gaps.some((gap) => countGaps(spoiled, gap) > countGaps(intact, gap));
+      expect(spoiled.fails || hasNewGap, nameCase(recording)).toBe(true);
     }),
     { numRuns: isShortRun ? 8 : 25, endOnFailure: true },
   );
