@@ -5,6 +5,7 @@ import { couldBeManifest } from "../shared/manifest/couldBeManifest.ts";
 import type { DocumentPositionParams } from "../shared/messages.ts";
 import type { FileLocation } from "../shared/protocol/preview.ts";
 import { isValuesPath } from "./fileNames.ts";
+import { mentionsRelease } from "./mentionsRelease.ts";
 
 /** Other extensions assign the language ID "helm" to chart templates. */
 export const supportedLanguageIds: readonly string[] = ["yaml", "json", "helm"];
@@ -27,7 +28,7 @@ export async function mayBeHelmValues(document: vscode.TextDocument): Promise<bo
   if (isValuesPath(document.uri.path)) return true;
   for (const folder of listEnclosingFolders(document.uri)) {
     const text = await readTextIfExists(vscode.Uri.joinPath(folder, ".field-ownership.yaml"));
-    if (text !== undefined) return /\b(?:release|chart):/.test(text);
+    if (text !== undefined) return mentionsRelease(text);
   }
   return false;
 }
