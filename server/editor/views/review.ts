@@ -53,7 +53,9 @@ function toDisputeRow({ id, finding }: ReviewedDispute): ReviewRow {
     detail: withoutLongName(composeShortHeadline(finding), name),
     choices,
     chosen: dispute.chosen,
-    remarks: listDisputeRemarks(finding).map((remark) => withoutLongName(remark, name)),
+    remarks: [...listDisputeRemarks(finding), ...describeOtherChoices(choices, dispute.chosen)].map((remark) =>
+      withoutLongName(remark, name),
+    ),
     isContested: true,
     needsChoice: finding.severity === "error" && dispute.chosen === undefined && choices.length > 0,
   };
@@ -64,7 +66,15 @@ function toDisputeRow({ id, finding }: ReviewedDispute): ReviewRow {
  * the values out of view.
  */
 function withoutLongName(text: string, name: string): string {
-  return /[.[]/.test(name) ? capitalize(` ${text} `.replace(` ${name} `, " it ").trim()) : text;
+  if (!/[.[]/.test(name)) return text;
+  // "…with kubectl edit: PATH (live 2, file 0)" has no place for a pronoun.
+  return capitalize(` ${text} `.replace(`: ${name} (`, " (").replace(` ${name} `, " it ").trim());
+}
+
+/** Says what each choice does while none is chosen, and what the recommended one does while another is. */
+function describeOtherChoices(choices: ReviewRow["choices"], chosen: string | undefined): readonly string[] {
+  if (chosen === undefined) return choices.map(({ title }) => title);
+  return choices.filter(({ id, isRecommended }) => isRecommended && id !== chosen).map(({ title }) => `Recommended instead: ${title}`);
 }
 
 function listDisputeRemarks({ dispute, advice }: ReviewedDispute["finding"]): readonly string[] {

@@ -130,6 +130,15 @@ test("a take-over ends in a short command, whose patch and undo are written only
   expect(readFileSync(patchFile, "utf8")).toContain("managedFields");
 });
 
+test("a row says what each choice does, or else names the recommendation that was passed over", async () => {
+  const open = await openContested({ ...plainFiles, "live/web.json": printLive("kubectl-edit") });
+  const { rows } = await requestReview(open.editor, { uri: open.uri });
+  expect(rows[0]?.remarks).toEqual(expect.arrayContaining(["Take theirs: set replicas to 5", "Keep mine: overwrite replicas with 3"]));
+  const { editor, uri } = await openContested(plainFiles);
+  const forced = await chooseInReview(editor, { uri }, { replicas: "keep-mine" });
+  expect(forced.rows[0]?.remarks.at(-1)).toBe("Recommended instead: Leave it to them: remove replicas from the file");
+});
+
 test("an edit after the review was shown changes its fingerprint", async () => {
   const { editor, uri } = await openContested(plainFiles);
   const shown = await requestReview(editor, { uri });
