@@ -3,9 +3,9 @@ import { cpSync, mkdtempSync, readFileSync, realpathSync, rmSync } from "node:fs
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { stripVTControlCharacters, styleText } from "node:util";
-import { defaultCheckOptions } from "../server/cli/arguments.ts";
+import { defaultCheckOptions } from "../server/cli/flags/arguments.ts";
+import { toWorkspaceOptions } from "../server/cli/inputs/workspaceOptions.ts";
 import { runCommandLine } from "../server/cli/run.ts";
-import { toWorkspaceOptions } from "../server/cli/workspaceOptions.ts";
 import type { Session } from "../server/editor/session/model.ts";
 import { openSession } from "../server/editor/session/openSession.ts";
 import { createLineIndex } from "../shared/manifest/lineIndex.ts";

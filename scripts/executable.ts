@@ -28,7 +28,7 @@ function writeBlob(folder: string): string {
   const config = {
     main: "commands.cjs",
     output: "sea.blob",
-    // `server/cli/installation.ts` reads these.
+    // `server/cli/process/installation.ts` reads these.
     assets: { version: "version", "server.cjs": path.join(root, "dist/server.cjs") },
     useCodeCache: true,
     disableExperimentalSEAWarning: true,

@@ -9,7 +9,7 @@ import path from "node:path";
 import { parseSync } from "vite";
 import { expect, test } from "vitest";
 import { escapeMarkdown, formatCode } from "../server/checks/printers/markdown.ts";
-import { countColumns, sanitizeLine } from "../server/cli/printable.ts";
+import { countColumns, sanitizeLine } from "../server/cli/terminal/printable.ts";
 import { findUnparsableValues } from "../shared/apply/goValues.ts";
 import { maskSecret } from "../shared/ownership/secrets.ts";
 import { findMostSimilarName } from "../shared/ownership/text/nearestName.ts";

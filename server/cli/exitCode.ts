@@ -2,9 +2,9 @@
 
 import { countActions, listFindings, listSentObjects, selectUncountedFiles } from "../unit/plan/public.ts";
 import type { LiveStatus, Plan, PlanFinding } from "../unit/types/public.ts";
-import type { CheckOptions } from "./arguments.ts";
+import type { CheckOptions } from "./flags/arguments.ts";
 import { type CliEnvironment, exitCodes, type PlanRun } from "./model.ts";
-import { printLine } from "./printable.ts";
+import { printLine } from "./terminal/printable.ts";
 
 /** Prints the problem as an error, and returns the exit code. */
 export function failWith({ stderr }: Pick<CliEnvironment, "stderr">, problem: string, exitCode: number = exitCodes.usage): number {

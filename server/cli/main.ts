@@ -8,12 +8,12 @@ import type { Cluster } from "../io/cluster/ports.ts";
 import { allowBlockingReads, readStream } from "../io/files/public.ts";
 import { cleanUpOnSignals } from "../io/process/exitHandlers.ts";
 import { failWith } from "./exitCode.ts";
-import { limitHeapGrowth, limitHeapOfLongRun } from "./heapLimits.ts";
-import { describeUnreadable, maxInputBytes, noSuchFileMessage } from "./inputs.ts";
-import { readInstalledVersion } from "./installation.ts";
+import { describeUnreadable, maxInputBytes, noSuchFileMessage } from "./inputs/inputs.ts";
 import { type CliEnvironment, exitCodes } from "./model.ts";
-import { printLine } from "./printable.ts";
+import { limitHeapGrowth, limitHeapOfLongRun } from "./process/heapLimits.ts";
+import { readInstalledVersion } from "./process/installation.ts";
 import { runCommandLine } from "./run.ts";
+import { printLine } from "./terminal/printable.ts";
 
 limitHeapOfLongRun();
 cleanUpOnSignals();

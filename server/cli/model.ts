@@ -6,7 +6,7 @@ import type { Cluster } from "../io/cluster/ports.ts";
 import type { ApplyUnit } from "../repository/deployers/public.ts";
 import { listFindings, listReasonsNotChecked, listSentObjects } from "../unit/plan/public.ts";
 import type { ChangedFile, Plan } from "../unit/types/public.ts";
-import type { InputReadResult } from "./inputs.ts";
+import type { InputReadResult } from "./inputs/inputs.ts";
 
 /** A command's access to the outside world. Tests substitute their own. */
 export interface CliEnvironment {

@@ -2,9 +2,9 @@
 import { commands } from "./commands/index.ts";
 import { printCompletions } from "./completion/complete.ts";
 import { completionRequest } from "./completion/protocol.ts";
+import { parseCommandLine } from "./flags/program.ts";
 import { type CliEnvironment, exitCodes } from "./model.ts";
-import { printLine } from "./printable.ts";
-import { parseCommandLine } from "./program.ts";
+import { printLine } from "./terminal/printable.ts";
 
 /** Runs one command line. Bad input yields an exit code; only a bug throws. */
 export async function runCommandLine(args: readonly string[], environment: CliEnvironment): Promise<number> {

@@ -3,7 +3,7 @@
  * come from our own renderer, which is enough for timing. A kind that the server lacks gets a CRD with the fields that its objects use.
  */
 
-import { readInputs } from "../../server/cli/inputs.ts";
+import { readInputs } from "../../server/cli/inputs/inputs.ts";
 import { openUnitTree } from "../../server/commit/selection/openUnitTree.ts";
 import { createWorkspaceFiles } from "../../server/io/files/files.ts";
 import { createCatalog } from "../../server/repository/catalog/catalog.ts";

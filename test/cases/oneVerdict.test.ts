@@ -3,7 +3,7 @@
 import { readFileSync } from "node:fs";
 import path from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
-import type { JsonReport } from "../../server/cli/jsonReport.ts";
+import type { JsonReport } from "../../server/cli/reports/jsonReport.ts";
 import { buildPreview } from "../../server/editor/views/preview.ts";
 import { buildUnitTree } from "../../server/editor/views/unitTree.ts";
 import type { Cluster } from "../../server/io/cluster/ports.ts";

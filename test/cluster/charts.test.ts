@@ -5,7 +5,7 @@
 import { cpSync, mkdirSync, symlinkSync } from "node:fs";
 import path from "node:path";
 import { describe, expect, inject, test } from "vitest";
-import type { JsonReport } from "../../server/cli/jsonReport.ts";
+import type { JsonReport } from "../../server/cli/reports/jsonReport.ts";
 import { createChartRenderer } from "../../server/repository/render/helm/renderer.ts";
 import type { FieldSource, RenderedObject, Rendering } from "../../server/repository/render/model.ts";
 import { appendToPointer } from "../../shared/fieldpath/jsonPointer.ts";

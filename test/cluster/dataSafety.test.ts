@@ -5,7 +5,7 @@
 import { type ChildProcess, execFileSync, spawn } from "node:child_process";
 import path from "node:path";
 import { afterAll, beforeAll, describe, expect, inject, test } from "vitest";
-import type { JsonFinding, JsonReport } from "../../server/cli/jsonReport.ts";
+import type { JsonFinding, JsonReport } from "../../server/cli/reports/jsonReport.ts";
 import { eventually } from "../support/eventually.ts";
 import { folderWith } from "../support/folder.ts";
 import { fixesFor } from "./ask.ts";

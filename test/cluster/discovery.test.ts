@@ -2,7 +2,7 @@
 import { cpSync, mkdirSync, renameSync, symlinkSync } from "node:fs";
 import path from "node:path";
 import { expect, inject, test } from "vitest";
-import type { JsonReport } from "../../server/cli/jsonReport.ts";
+import type { JsonReport } from "../../server/cli/reports/jsonReport.ts";
 import { configMap } from "../support/catalog.ts";
 import { cli } from "../support/cli.ts";
 import { folderWith } from "../support/folder.ts";

@@ -3,7 +3,7 @@ import { execFileSync } from "node:child_process";
 import { cpSync, readFileSync } from "node:fs";
 import path from "node:path";
 import { afterAll, beforeAll, expect, inject, test } from "vitest";
-import type { JsonReport } from "../../server/cli/jsonReport.ts";
+import type { JsonReport } from "../../server/cli/reports/jsonReport.ts";
 import { folderWith } from "../support/folder.ts";
 import { define } from "./play.ts";
 import { type Programs, programsIn } from "./repositories/programs.ts";

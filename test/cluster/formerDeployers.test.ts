@@ -5,7 +5,7 @@
 import { cpSync, existsSync, readFileSync, symlinkSync } from "node:fs";
 import path from "node:path";
 import { afterAll, beforeAll, expect, inject, test } from "vitest";
-import type { JsonFinding, JsonReport } from "../../server/cli/jsonReport.ts";
+import type { JsonFinding, JsonReport } from "../../server/cli/reports/jsonReport.ts";
 import { folderWith } from "../support/folder.ts";
 import { type ProgramResult, runProgram } from "./runProgram.ts";
 import { startServer, type TestServer } from "./server.ts";

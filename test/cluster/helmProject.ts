@@ -3,7 +3,7 @@ import { randomUUID } from "node:crypto";
 import { cpSync } from "node:fs";
 import path from "node:path";
 import { inject } from "vitest";
-import type { JsonReport } from "../../server/cli/jsonReport.ts";
+import type { JsonReport } from "../../server/cli/reports/jsonReport.ts";
 import { folderWith } from "../support/folder.ts";
 import { createSourceEnvironment } from "../support/remoteSources.ts";
 import type { ClusterAddress } from "./connect.ts";

@@ -3,7 +3,7 @@ import { symlinkSync } from "node:fs";
 import path from "node:path";
 import { isDeepStrictEqual } from "node:util";
 import { expect, inject } from "vitest";
-import type { JsonReport } from "../../server/cli/jsonReport.ts";
+import type { JsonReport } from "../../server/cli/reports/jsonReport.ts";
 import { folderWith } from "../support/folder.ts";
 import type { ClusterObject } from "./connect.ts";
 import { programsIn } from "./repositories/programs.ts";

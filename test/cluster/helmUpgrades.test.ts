@@ -1,6 +1,6 @@
 /** Upgrades by the real Helm 3 and 4. `upgrade()` compares the plan with what happened, with and without reading the release. */
 import { beforeAll, describe, expect, test, vi } from "vitest";
-import type { JsonReport } from "../../server/cli/jsonReport.ts";
+import type { JsonReport } from "../../server/cli/reports/jsonReport.ts";
 import { gadgetGroup, installRelease } from "./helmUpgrade.ts";
 import { waitForCrd } from "./play.ts";
 import { sharedServer } from "./sharedServer.ts";

@@ -3,7 +3,7 @@ import { type ChildProcess, execFileSync, spawn } from "node:child_process";
 import { cpSync, readFileSync } from "node:fs";
 import path from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import type { JsonReport } from "../../server/cli/jsonReport.ts";
+import type { JsonReport } from "../../server/cli/reports/jsonReport.ts";
 import { cli } from "../support/cli.ts";
 import { eventually } from "../support/eventually.ts";
 import { autoscaler, configMap, createObject, deployment, fromConfigMap, printObjects, service } from "../support/linkedObjects.ts";

@@ -6,7 +6,7 @@ import { randomUUID } from "node:crypto";
 import path from "node:path";
 import { beforeAll, expect, inject, test } from "vitest";
 import { parseAllDocuments } from "yaml";
-import type { JsonReport } from "../../server/cli/jsonReport.ts";
+import type { JsonReport } from "../../server/cli/reports/jsonReport.ts";
 import { configMap, deployerObject } from "../support/catalog.ts";
 import { folderWith } from "../support/folder.ts";
 import { createSourceEnvironment, startChartRepository, startGitServer, startOciRegistry } from "../support/remoteSources.ts";

@@ -8,7 +8,7 @@ import { isDeepStrictEqual } from "node:util";
 import fc from "fast-check";
 import { expect, inject, test } from "vitest";
 import { parse, parseAllDocuments } from "yaml";
-import type { JsonReport } from "../../server/cli/jsonReport.ts";
+import type { JsonReport } from "../../server/cli/reports/jsonReport.ts";
 import type { ObjectKey } from "../../server/io/cluster/ports.ts";
 import { cli } from "../support/cli.ts";
 import { folderWith } from "../support/folder.ts";

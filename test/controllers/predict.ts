@@ -1,12 +1,12 @@
 /** Plans a commit as `check` does, in this process. */
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
-import type { CheckOptions } from "../../server/cli/arguments.ts";
 import { checkCommand } from "../../server/cli/commands/check.ts";
 import { chooseExitCode } from "../../server/cli/exitCode.ts";
+import type { CheckOptions } from "../../server/cli/flags/arguments.ts";
+import { parseCommandLine } from "../../server/cli/flags/program.ts";
+import { planInputs } from "../../server/cli/inputs/planInputs.ts";
 import { type CliEnvironment, exitCodes } from "../../server/cli/model.ts";
-import { planInputs } from "../../server/cli/planInputs.ts";
-import { parseCommandLine } from "../../server/cli/program.ts";
 import type { Cluster } from "../../server/io/cluster/ports.ts";
 import { toolPathEnvVariables } from "../../server/io/files/programs/findTool.ts";
 import type { Plan } from "../../server/unit/types/plan.ts";

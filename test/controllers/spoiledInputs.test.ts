@@ -2,7 +2,7 @@
 import path from "node:path";
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import type { JsonReport } from "../../server/cli/jsonReport.ts";
+import type { JsonReport } from "../../server/cli/reports/jsonReport.ts";
 import { getOrCompute } from "../../shared/fieldpath/collections.ts";
 import { gitCryptHeader } from "../../shared/manifest/gitCrypt.ts";
 import { maxDocumentLength } from "../../shared/manifest/parseDocument.ts";

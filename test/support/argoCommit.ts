@@ -1,5 +1,5 @@
 /** A commit to a repository with one Argo CD Application, and the cluster as its last sync left it. */
-import type { JsonReport } from "../../server/cli/jsonReport.ts";
+import type { JsonReport } from "../../server/cli/reports/jsonReport.ts";
 import type { Cluster } from "../../server/io/cluster/ports.ts";
 import { fromPlainJson } from "../../shared/fieldpath/value.ts";
 import { readCrdKinds } from "../../shared/schema/fromCrd.ts";

@@ -1,6 +1,6 @@
 /** Repositories with several environments, and fake clusters that run one of them. */
 
-import type { JsonReport } from "../../server/cli/jsonReport.ts";
+import type { JsonReport } from "../../server/cli/reports/jsonReport.ts";
 import type { Cluster } from "../../server/io/cluster/ports.ts";
 import { stringAt, type Value } from "../../shared/fieldpath/value.ts";
 import { readDocumentsAsKubectl } from "../../shared/manifest/kubectlValues.ts";

@@ -1,7 +1,7 @@
 /** The Flux repositories of test/data/flux, each with the objects that its cluster had before the commit. */
 import { cpSync, readFileSync, rmSync } from "node:fs";
 import path from "node:path";
-import type { JsonReport } from "../../server/cli/jsonReport.ts";
+import type { JsonReport } from "../../server/cli/reports/jsonReport.ts";
 import type { Cluster, ObjectKey } from "../../server/io/cluster/ports.ts";
 import { stringAt, type Value } from "../../shared/fieldpath/value.ts";
 import { readObjectKey } from "../../shared/manifest/objectKey.ts";

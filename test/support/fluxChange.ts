@@ -1,7 +1,7 @@
 /** A bootstrapped Flux repository with two commits, of which the second is checked against the first. */
 
 import { stringify } from "yaml";
-import type { JsonReport } from "../../server/cli/jsonReport.ts";
+import type { JsonReport } from "../../server/cli/reports/jsonReport.ts";
 import { cli } from "./cli.ts";
 import { repositoryWith } from "./repository.ts";
 

@@ -1,7 +1,7 @@
 /** Builds a repository's history, and reviews its last change without a cluster. */
 import { rmSync } from "node:fs";
 import path from "node:path";
-import type { JsonReport } from "../../server/cli/jsonReport.ts";
+import type { JsonReport } from "../../server/cli/reports/jsonReport.ts";
 import { editRepository } from "./changes.ts";
 import { cli } from "./cli.ts";
 import { repositoryUrl } from "./environments.ts";

@@ -18,7 +18,7 @@ export const toolBranchesByReason: Readonly<Record<string, readonly string[]>> =
     "server/io/files/index/undeployedFiles.ts",
     "server/checks/fixes/skipCrds.ts",
   ],
-  "A tool's error text is read or printed.": ["server/cli/textReport.ts"],
+  "A tool's error text is read or printed.": ["server/cli/reports/textReport.ts"],
   "A program is run with its own arguments.": [
     "server/repository/render/kustomize/runKustomize.ts",
     "server/repository/render/runIsolated.ts",

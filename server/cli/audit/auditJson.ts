@@ -1,5 +1,5 @@
 /** An audit as JSON, documented in docs/audit.md. */
-import type { ClusterOptions } from "../arguments.ts";
+import type { ClusterOptions } from "../flags/arguments.ts";
 import type { Audit, AuditedObject, AuditGap, ManagerWrite } from "./model.ts";
 import { composeBlameCommand, composeGoneVersionCommand } from "./nextCommands.ts";
 import { formatResource } from "./words.ts";

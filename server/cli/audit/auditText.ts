@@ -4,7 +4,7 @@ import { groupBy } from "../../../shared/fieldpath/collections.ts";
 import { capitalize, formatCount, formatList, pluralize, truncate } from "../../../shared/ownership/words.ts";
 import { isBuiltInKind } from "../../../shared/schema/bundled.ts";
 import { getGroupKind } from "../../../shared/schema/kindNames.ts";
-import { countColumns, sanitizeLine } from "../printable.ts";
+import { countColumns, sanitizeLine } from "../terminal/printable.ts";
 import type { Audit, AuditedObject, AuditGap, AuditScope, GoneVersion, HandEdit, ManagerSummary, SharedDeployment } from "./model.ts";
 import { composeBlameCommand, composeGoneVersionCommand } from "./nextCommands.ts";
 import type { AuditOptions } from "./options.ts";

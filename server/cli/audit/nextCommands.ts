@@ -2,7 +2,7 @@
 import { composeCommandLine } from "../../../shared/ownership/text/kubectlCommands.ts";
 import { isBuiltInKind } from "../../../shared/schema/bundled.ts";
 import { getApiGroup } from "../../../shared/schema/kindNames.ts";
-import type { ClusterOptions } from "../arguments.ts";
+import type { ClusterOptions } from "../flags/arguments.ts";
 import type { AuditedObject } from "./model.ts";
 
 /** Undefined if a name is not safe on a command line. */

@@ -1,7 +1,7 @@
 /** The flags of `audit`. */
-import type { CheckOptions, ClusterOptions } from "../arguments.ts";
-import { clusterFlags, colorFlags, createOutputFlags, selectorFlags } from "../flagGroups.ts";
-import { combineFlags, type FlagGroup, type ParsedFlags, requireChoice, UsageError } from "../flags.ts";
+import type { CheckOptions, ClusterOptions } from "../flags/arguments.ts";
+import { clusterFlags, colorFlags, createOutputFlags, selectorFlags } from "../flags/flagGroups.ts";
+import { combineFlags, type FlagGroup, type ParsedFlags, requireChoice, UsageError } from "../flags/flags.ts";
 
 export type FailureCondition = "edited-by-hand" | "two-deployers" | "gone-version" | "unknown-manager";
 

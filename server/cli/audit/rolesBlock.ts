@@ -5,7 +5,7 @@
 import { findConfiguredRole, isConfigurableName } from "../../../shared/ownership/managers.ts";
 import type { ManagerNameSettings } from "../../../shared/ownership/snapshot.ts";
 import { formatCount, formatList, toSanitizedLine } from "../../../shared/ownership/words.ts";
-import { printSafeJson, sanitizeLine } from "../printable.ts";
+import { printSafeJson, sanitizeLine } from "../terminal/printable.ts";
 import type { ManagerSummary } from "./model.ts";
 
 export function formatRolesBlock(managers: readonly ManagerSummary[], names: ManagerNameSettings): string {

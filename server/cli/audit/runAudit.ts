@@ -3,7 +3,7 @@ import type { ManagerNameSettings } from "../../../shared/ownership/snapshot.ts"
 import { createSemaphore } from "../../io/async/public.ts";
 import type { Cluster, ClusterSurvey, ClusterTarget, MetadataPageHandler, ServedKind } from "../../io/cluster/ports.ts";
 import { type CliEnvironment, exitCodes } from "../model.ts";
-import { createProgressLine } from "../progress.ts";
+import { createProgressLine } from "../terminal/progress.ts";
 import { type AuditCollector, createAuditCollector } from "./collector.ts";
 import type { Audit, AuditGap, AuditScope } from "./model.ts";
 import type { AuditOptions } from "./options.ts";

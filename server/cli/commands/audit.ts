@@ -7,10 +7,10 @@ import { formatRolesBlock } from "../audit/rolesBlock.ts";
 import { runAudit } from "../audit/runAudit.ts";
 import { describeGaps } from "../audit/words.ts";
 import { failWith } from "../exitCode.ts";
-import type { CliCommand } from "../flags.ts";
-import { readManagerNames } from "../managerNames.ts";
+import type { CliCommand } from "../flags/flags.ts";
 import { exitCodes } from "../model.ts";
-import { printLine, printSafeJson, shouldUseColor } from "../printable.ts";
+import { readManagerNames } from "../objects/managerNames.ts";
+import { printLine, printSafeJson, shouldUseColor } from "../terminal/printable.ts";
 
 export const auditCommand: CliCommand<AuditOptions> = {
   name: "audit",

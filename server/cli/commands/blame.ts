@@ -6,11 +6,11 @@ import { stringAt } from "../../../shared/fieldpath/value.ts";
 import { listEvidentControllers } from "../../../shared/ownership/roleEvidence.ts";
 import { classifyManager } from "../../../shared/ownership/roles.ts";
 import { type LiveObjectWithSchema, listFieldOwners, printLiveObjectWithOwners } from "../../checks/printers/public.ts";
-import { createOutputFlags } from "../flagGroups.ts";
-import { type CliCommand, combineFlags, type FlagGroup, UsageError } from "../flags.ts";
-import { toJsonManager } from "../jsonReport.ts";
-import { type LiveObjectOptions, liveObjectFlags, readLiveObjects } from "../liveObjects.ts";
-import { printLine, printSafeJson, sanitizeLine } from "../printable.ts";
+import { createOutputFlags } from "../flags/flagGroups.ts";
+import { type CliCommand, combineFlags, type FlagGroup, UsageError } from "../flags/flags.ts";
+import { type LiveObjectOptions, liveObjectFlags, readLiveObjects } from "../objects/liveObjects.ts";
+import { toJsonManager } from "../reports/jsonReport.ts";
+import { printLine, printSafeJson, sanitizeLine } from "../terminal/printable.ts";
 import { watchObjects } from "../watch/watchObjects.ts";
 
 interface BlameOptions extends LiveObjectOptions {

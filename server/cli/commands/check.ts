@@ -3,17 +3,17 @@
 import path from "node:path";
 import { getErrorCode } from "../../io/files/public.ts";
 import { writeAtomically } from "../../io/files/writeAtomically.ts";
-import type { CheckOptions } from "../arguments.ts";
-import { planFlags } from "../ciFlags.ts";
 import { chooseExitCode, failWith } from "../exitCode.ts";
-import { type CliCommand, UsageError } from "../flags.ts";
+import type { CheckOptions } from "../flags/arguments.ts";
+import { planFlags } from "../flags/ciFlags.ts";
+import { type CliCommand, UsageError } from "../flags/flags.ts";
+import { planInputs } from "../inputs/planInputs.ts";
 import { type CliEnvironment, exitCodes } from "../model.ts";
-import { planInputs } from "../planInputs.ts";
-import { printLine } from "../printable.ts";
 import { printMarkdown } from "../reports/markdown.ts";
 import { createDiffPlanRequest, type ObjectDiff } from "../reports/objectDiffs.ts";
 import { logFindings, printReport } from "../reports/report.ts";
 import { composeResolveCommand, createCheckRequest, printRecipeSteps } from "../resolve/recipeSteps.ts";
+import { printLine } from "../terminal/printable.ts";
 
 interface CheckCommandOptions extends CheckOptions {
   readonly markdownFile: string | undefined;

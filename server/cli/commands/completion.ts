@@ -1,7 +1,7 @@
 /** `completion SHELL`: prints the script that sets up completion. */
 import { kubectlCompleterName } from "../completion/protocol.ts";
 import { type Shell, scriptsByShell } from "../completion/scripts.ts";
-import { type CliCommand, requireChoice, UsageError } from "../flags.ts";
+import { type CliCommand, requireChoice, UsageError } from "../flags/flags.ts";
 import { exitCodes } from "../model.ts";
 
 const shells = Object.keys(scriptsByShell) as readonly Shell[];

@@ -1,14 +1,14 @@
 /** `diff`: what an apply would change, computed with read access only. */
 import { countActions } from "../../unit/plan/public.ts";
-import type { CheckOptions } from "../arguments.ts";
-import { planFlags } from "../ciFlags.ts";
 import { chooseExitCode } from "../exitCode.ts";
-import type { CliCommand } from "../flags.ts";
+import type { CheckOptions } from "../flags/arguments.ts";
+import { planFlags } from "../flags/ciFlags.ts";
+import type { CliCommand } from "../flags/flags.ts";
+import { planInputs } from "../inputs/planInputs.ts";
 import { type CliEnvironment, exitCodes, type PlanRun } from "../model.ts";
-import { planInputs } from "../planInputs.ts";
-import { shouldUseColor } from "../printable.ts";
 import { createDiffPlanRequest, type ObjectDiff } from "../reports/objectDiffs.ts";
 import { logFindings, printReport } from "../reports/report.ts";
+import { shouldUseColor } from "../terminal/printable.ts";
 
 export const diffCommand: CliCommand<CheckOptions> = {
   name: "diff",

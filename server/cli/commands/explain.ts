@@ -2,12 +2,12 @@
 import { fileURLToPath } from "node:url";
 import { createErrorExplainer, noErrorRecognizedMessage } from "../../commit/explain/explainErrors.ts";
 import { decodeText } from "../../io/files/public.ts";
-import { type CheckOptions, defaultCheckOptions } from "../arguments.ts";
-import { applyMethodFlags, clusterFlags, inputFlags, managerFlags } from "../flagGroups.ts";
-import { type CliCommand, combineFlags, UsageError } from "../flags.ts";
+import { type CheckOptions, defaultCheckOptions } from "../flags/arguments.ts";
+import { applyMethodFlags, clusterFlags, inputFlags, managerFlags } from "../flags/flagGroups.ts";
+import { type CliCommand, combineFlags, UsageError } from "../flags/flags.ts";
+import { planInputs } from "../inputs/planInputs.ts";
 import { exitCodes } from "../model.ts";
-import { planInputs } from "../planInputs.ts";
-import { printLine } from "../printable.ts";
+import { printLine } from "../terminal/printable.ts";
 
 const sourceFlags = combineFlags(inputFlags, clusterFlags, managerFlags, applyMethodFlags);
 

@@ -2,14 +2,14 @@
 
 import { deriveManagerFromUserAgent, type WriteRequest } from "../../../shared/ownership/writes/predictWrite.ts";
 import { parseRequestBody } from "../../unit/queries/public.ts";
-import type { CheckOptions, ClusterOptions } from "../arguments.ts";
 import { failWith } from "../exitCode.ts";
-import { clusterFlags, createOutputFlags, managerFlags } from "../flagGroups.ts";
-import { type CliCommand, combineFlags, type ParsedFlags, UsageError } from "../flags.ts";
-import { readInputs } from "../inputs.ts";
+import type { CheckOptions, ClusterOptions } from "../flags/arguments.ts";
+import { clusterFlags, createOutputFlags, managerFlags } from "../flags/flagGroups.ts";
+import { type CliCommand, combineFlags, type ParsedFlags, UsageError } from "../flags/flags.ts";
+import { readInputs } from "../inputs/inputs.ts";
 import { type CliEnvironment, exitCodes } from "../model.ts";
-import { openSessionForNamedObjects, stubManifestUri } from "../namedObjects.ts";
-import { formatWriteReport } from "../writeReport.ts";
+import { openSessionForNamedObjects, stubManifestUri } from "../objects/namedObjects.ts";
+import { formatWriteReport } from "../reports/writeReport.ts";
 
 /** The options of `explain-write`, which describe the request. */
 interface ExplainWriteOptions extends ClusterOptions, Pick<CheckOptions, "output">, Omit<WriteRequest, "body" | "manager"> {

@@ -1,9 +1,9 @@
 /** The `extract` command: prints a manifest of the fields that one field manager owns in a live object. */
 import { extractManifestOfManager } from "../../checks/printers/public.ts";
-import { type CliCommand, UsageError } from "../flags.ts";
-import { type LiveObjectOptions, liveObjectFlags, readLiveObjects } from "../liveObjects.ts";
+import { type CliCommand, UsageError } from "../flags/flags.ts";
 import { exitCodes } from "../model.ts";
-import { printLine } from "../printable.ts";
+import { type LiveObjectOptions, liveObjectFlags, readLiveObjects } from "../objects/liveObjects.ts";
+import { printLine } from "../terminal/printable.ts";
 
 export const extractCommand: CliCommand<LiveObjectOptions & { readonly manager: string }> = {
   name: "extract",

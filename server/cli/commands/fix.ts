@@ -5,16 +5,16 @@
 import { formatCount } from "../../../shared/ownership/words.ts";
 import { countActions, listFindings } from "../../unit/plan/public.ts";
 import type { FileRewrite } from "../../unit/types/public.ts";
-import { type CheckOptions, defaultCheckOptions } from "../arguments.ts";
 import { chooseExitCode, failWith } from "../exitCode.ts";
-import { applyMethodFlags, clusterFlags, colorFlags, inputFlags, managerFlags } from "../flagGroups.ts";
-import { type CliCommand, combineFlags, UsageError } from "../flags.ts";
-import { describeKeepLiveOutcomes, findUnmatchedPath, listKeepLiveOutcomes } from "../keepLiveNotes.ts";
+import { describeKeepLiveOutcomes, findUnmatchedPath, listKeepLiveOutcomes } from "../fix/keepLiveNotes.ts";
+import { mergeRewrites, printFileRewrite, writeRewrites } from "../fix/rewrites.ts";
+import { describeCommandsToRunFirst, describeUnitOutcomes, describeUnownedFields } from "../fix/unownedNotes.ts";
+import { type CheckOptions, defaultCheckOptions } from "../flags/arguments.ts";
+import { applyMethodFlags, clusterFlags, colorFlags, inputFlags, managerFlags } from "../flags/flagGroups.ts";
+import { type CliCommand, combineFlags, UsageError } from "../flags/flags.ts";
+import { type PlanRequest, planInputs } from "../inputs/planInputs.ts";
 import { type CliEnvironment, exitCodes, type PlanRun } from "../model.ts";
-import { type PlanRequest, planInputs } from "../planInputs.ts";
-import { printLine, shouldUseColor } from "../printable.ts";
-import { mergeRewrites, printFileRewrite, writeRewrites } from "../rewrites.ts";
-import { describeCommandsToRunFirst, describeUnitOutcomes, describeUnownedFields } from "../unownedNotes.ts";
+import { printLine, shouldUseColor } from "../terminal/printable.ts";
 
 interface FixOptions extends CheckOptions {
   readonly removesUnownedFields: boolean;

@@ -1,4 +1,4 @@
-import type { CliCommand } from "../flags.ts";
+import type { CliCommand } from "../flags/flags.ts";
 import { auditCommand } from "./audit.ts";
 import { blameCommand } from "./blame.ts";
 import { checkCommand } from "./check.ts";

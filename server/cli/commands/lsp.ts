@@ -1,6 +1,6 @@
 /** `lsp --stdio`: the language server for other editors. It is a bundle of its own, so that the other commands do not load it. */
-import { type CliCommand, UsageError } from "../flags.ts";
-import { startLanguageServer } from "../installation.ts";
+import { type CliCommand, UsageError } from "../flags/flags.ts";
+import { startLanguageServer } from "../process/installation.ts";
 
 export const lspCommand: CliCommand<object> = {
   name: "lsp",

@@ -12,14 +12,22 @@ import {
 } from "../../commit/migrate/public.ts";
 import { estimatedRemovalsNote } from "../../unit/plan/public.ts";
 import type { Plan } from "../../unit/types/public.ts";
-import { defaultCheckOptions, type MigrateOptions } from "../arguments.ts";
 import { chooseExitCode, failWith } from "../exitCode.ts";
-import { applyMethodFlags, clusterFlags, colorFlags, createOutputFlags, inputFlags, managerFlags, strictFlags } from "../flagGroups.ts";
-import { type CliCommand, combineFlags, type ParsedFlags, UsageError } from "../flags.ts";
+import { defaultCheckOptions, type MigrateOptions } from "../flags/arguments.ts";
+import {
+  applyMethodFlags,
+  clusterFlags,
+  colorFlags,
+  createOutputFlags,
+  inputFlags,
+  managerFlags,
+  strictFlags,
+} from "../flags/flagGroups.ts";
+import { type CliCommand, combineFlags, type ParsedFlags, UsageError } from "../flags/flags.ts";
+import { planInputs } from "../inputs/planInputs.ts";
+import { runRetire } from "../migrate/retire.ts";
 import { type CliEnvironment, exitCodes } from "../model.ts";
-import { planInputs } from "../planInputs.ts";
-import { printSafeJson, sanitizeLine } from "../printable.ts";
-import { runRetire } from "../retire.ts";
+import { printSafeJson, sanitizeLine } from "../terminal/printable.ts";
 
 const sharedFlags = combineFlags(inputFlags, clusterFlags, managerFlags, createOutputFlags("text", "json"), colorFlags, strictFlags);
 

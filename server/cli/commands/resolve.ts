@@ -7,22 +7,22 @@
 import { type Intent, intents } from "../../../shared/intents.ts";
 import { formatObjectKey } from "../../../shared/ownership/words.ts";
 import type { ResolutionRequest } from "../../unit/types/public.ts";
-import type { CheckOptions } from "../arguments.ts";
-import { defaultCheckOptions } from "../arguments.ts";
 import { chooseExitCode, failWith } from "../exitCode.ts";
-import { colorFlags, createOutputFlags } from "../flagGroups.ts";
-import type { CliCommand } from "../flags.ts";
-import { combineFlags, UsageError } from "../flags.ts";
+import type { CheckOptions } from "../flags/arguments.ts";
+import { defaultCheckOptions } from "../flags/arguments.ts";
+import { colorFlags, createOutputFlags } from "../flags/flagGroups.ts";
+import type { CliCommand } from "../flags/flags.ts";
+import { combineFlags, UsageError } from "../flags/flags.ts";
+import { planInputs } from "../inputs/planInputs.ts";
 import type { CliEnvironment, PlanRun } from "../model.ts";
 import { exitCodes } from "../model.ts";
-import { planInputs } from "../planInputs.ts";
-import { printLine, printSafeJson, shouldUseColor } from "../printable.ts";
 import type { DisputedField, FieldChoice } from "../resolve/choices.ts";
 import { findChosenIntent, identifyField, namesField, parseChoice } from "../resolve/choices.ts";
 import { buildResultJson, combineResult, printCombinedResult } from "../resolve/combinedResult.ts";
 import { askForChoices, askForConfirmation } from "../resolve/questions.ts";
 import { resolveInputFlags } from "../resolve/recipeSteps.ts";
 import { changedMessage, hasFilesToWrite, printNextSteps, writeIfUnchanged } from "../resolve/writeResult.ts";
+import { printLine, printSafeJson, shouldUseColor } from "../terminal/printable.ts";
 
 interface ResolveOptions extends CheckOptions {
   readonly choices: readonly FieldChoice[];

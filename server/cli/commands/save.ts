@@ -6,15 +6,15 @@ import path from "node:path";
 import { formatCount } from "../../../shared/ownership/words.ts";
 import { getErrorCode } from "../../io/files/public.ts";
 import { writeAtomically } from "../../io/files/writeAtomically.ts";
-import { type CheckOptions, defaultCheckOptions } from "../arguments.ts";
 import { chooseExitCode, failWith } from "../exitCode.ts";
-import { applyMethodFlags, clusterFlags, inputFlags, managerFlags } from "../flagGroups.ts";
-import { type CliCommand, combineFlags, UsageError } from "../flags.ts";
+import { type CheckOptions, defaultCheckOptions } from "../flags/arguments.ts";
+import { applyMethodFlags, clusterFlags, inputFlags, managerFlags } from "../flags/flagGroups.ts";
+import { type CliCommand, combineFlags, UsageError } from "../flags/flags.ts";
+import { planInputs } from "../inputs/planInputs.ts";
 import { type CliEnvironment, exitCodes, type PlanRun } from "../model.ts";
-import { planInputs } from "../planInputs.ts";
-import { printLine } from "../printable.ts";
 import { printSavedCluster } from "../saved/format.ts";
 import { createClusterResponseRecorder } from "../saved/record.ts";
+import { printLine } from "../terminal/printable.ts";
 
 interface SaveOptions extends CheckOptions {
   readonly file: string | undefined;

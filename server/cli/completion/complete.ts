@@ -3,12 +3,12 @@
  * from a plugin: one candidate per line, with a tab before its description, and last a colon with a directive.
  */
 import path from "node:path";
-import type { ClusterOptions } from "../arguments.ts";
-import { clusterFlags } from "../flagGroups.ts";
-import { type CliCommand, type CliFlag, type CompletionSource, isListed, UsageError } from "../flags.ts";
-import { translateHelmSpellings } from "../helmFlags.ts";
-import { globalFlags } from "../help.ts";
-import { classifyLastArgument, findPositionals, parseFlags } from "../kubectlSyntax.ts";
+import type { ClusterOptions } from "../flags/arguments.ts";
+import { clusterFlags } from "../flags/flagGroups.ts";
+import { type CliCommand, type CliFlag, type CompletionSource, isListed, UsageError } from "../flags/flags.ts";
+import { translateHelmSpellings } from "../flags/helmFlags.ts";
+import { globalFlags } from "../flags/help.ts";
+import { classifyLastArgument, findPositionals, parseFlags } from "../flags/kubectlSyntax.ts";
 import type { CliEnvironment } from "../model.ts";
 import { listContextNames, listObjectNames, listTypeNames } from "./names.ts";
 import { directives } from "./protocol.ts";

@@ -3,11 +3,11 @@ import { readObjectKey } from "../../../shared/manifest/objectKey.ts";
 import { isBuiltInKind, listBundledKinds } from "../../../shared/schema/bundled.ts";
 import { getApiGroup } from "../../../shared/schema/kindNames.ts";
 import type { ApiVersionKind } from "../../io/cluster/ports.ts";
-import type { ClusterOptions } from "../arguments.ts";
-import { withClusterSurvey } from "../clusterSurvey.ts";
+import type { ClusterOptions } from "../flags/arguments.ts";
 import type { CliEnvironment } from "../model.ts";
-import { listObjectsOfTypes } from "../objectsOfType.ts";
-import { readOfflineObjects } from "../offlineObjects.ts";
+import { withClusterSurvey } from "../objects/clusterSurvey.ts";
+import { listObjectsOfTypes } from "../objects/objectsOfType.ts";
+import { readOfflineObjects } from "../objects/offlineObjects.ts";
 
 const defaultTimeoutMs = 3_000;
 

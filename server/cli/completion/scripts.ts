@@ -2,7 +2,7 @@
  * The scripts that connect a shell, or kubectl, to the program's completions. They know no command or flag: each passes the words up to the
  * cursor, and evaluates neither those nor the answer.
  */
-import { programName } from "../help.ts";
+import { programName } from "../flags/help.ts";
 import { completionRequest, directives } from "./protocol.ts";
 
 /** This runs on the bash 3.2 of macOS too, which lacks `compopt`, and does not need the bash-completion package. */

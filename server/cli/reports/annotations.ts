@@ -18,8 +18,8 @@ import {
 } from "../../unit/plan/public.ts";
 import type { Plan, PlanFinding, PlannedObject } from "../../unit/types/public.ts";
 import type { PlanRun } from "../model.ts";
-import { sanitizeLine } from "../printable.ts";
-import { describeWrongCluster } from "../wrongCluster.ts";
+import { sanitizeLine } from "../terminal/printable.ts";
+import { describeWrongCluster } from "./wrongCluster.ts";
 
 export interface CiAnnotation {
   readonly code: string;

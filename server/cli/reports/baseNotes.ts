@@ -2,7 +2,7 @@
 import { createHash } from "node:crypto";
 import { formatCount, formatList } from "../../../shared/ownership/words.ts";
 import type { PlanRun } from "../model.ts";
-import { sanitizeLine } from "../printable.ts";
+import { sanitizeLine } from "../terminal/printable.ts";
 import { type CiAnnotation, toRepositoryPath } from "./annotations.ts";
 
 export function printBaseNotes({ preexisting = [], caveat }: PlanRun): string {

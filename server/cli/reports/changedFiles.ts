@@ -3,7 +3,7 @@ import { createHash } from "node:crypto";
 import { groupBy } from "../../../shared/fieldpath/collections.ts";
 import { describeFileChange, describeUnappliedChange, selectListedFiles, selectUncountedFiles } from "../../unit/plan/public.ts";
 import type { PlanRun } from "../model.ts";
-import { sanitizeLine } from "../printable.ts";
+import { sanitizeLine } from "../terminal/printable.ts";
 import { type CiAnnotation, notCheckedCode, toRepositoryPath } from "./annotations.ts";
 import { type MarkdownSection, toCodeSpan } from "./markdownText.ts";
 

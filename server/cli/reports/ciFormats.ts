@@ -1,5 +1,5 @@
 /** Annotations in the formats of GitHub Actions, GitLab code quality and SARIF 2.1.0. */
-import { printSafeJson, sanitizeLine } from "../printable.ts";
+import { printSafeJson, sanitizeLine } from "../terminal/printable.ts";
 import type { CiAnnotation } from "./annotations.ts";
 import { describeSarifRule } from "./sarifRules.ts";
 

@@ -31,10 +31,8 @@ import {
   summarize,
 } from "../../unit/plan/public.ts";
 import type { Plan } from "../../unit/types/public.ts";
-import type { CheckOptions } from "../arguments.ts";
+import type { CheckOptions } from "../flags/arguments.ts";
 import type { PlanRun } from "../model.ts";
-import { describeFailures } from "../textReport.ts";
-import { describeWrongCluster } from "../wrongCluster.ts";
 import { type CiAnnotation, listAnnotations, notCheckedCode, toRepositoryPath } from "./annotations.ts";
 import { listChangedFileSections, withoutUnappliedNotes } from "./changedFiles.ts";
 import { type FindingGroup, groupFindingsByCause } from "./findingGroups.ts";
@@ -43,6 +41,8 @@ import { listFirst, printSections, toCodeSpan } from "./markdownText.ts";
 import type { ObjectDiff } from "./objectDiffs.ts";
 import { describeOldGaps, withoutOldGaps } from "./oldGaps.ts";
 import { listTitles, type Placed } from "./places.ts";
+import { describeFailures } from "./textReport.ts";
+import { describeWrongCluster } from "./wrongCluster.ts";
 
 /** The last line of a report that has nothing for a reviewer. `scripts/githubComment.ts` posts no new comment for it. */
 const emptyPlanMarker = "<!-- kubectl-ownership: empty plan -->";

@@ -1,5 +1,5 @@
 /** The Markdown of a pull request comment: code for others' text, folds, and sections that fit GitHub's limit. */
-import { sanitizeLine } from "../printable.ts";
+import { sanitizeLine } from "../terminal/printable.ts";
 
 export interface MarkdownSection {
   readonly title: string;

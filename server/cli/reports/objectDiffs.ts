@@ -7,9 +7,9 @@ import { listFieldOwners, type PrintedObjectYaml, printBeforeAndAfter } from "..
 import { toSlashes } from "../../io/files/public.ts";
 import { isDeferred, isUncertain } from "../../unit/plan/public.ts";
 import type { BeforeAfterStates, InputChange, Plan, PlanAction, PlannedObject } from "../../unit/types/public.ts";
-import type { PlanRequest } from "../planInputs.ts";
-import { sanitizeLine } from "../printable.ts";
-import { type DiffSide, listDiffLines, printUnifiedDiff } from "../unifiedDiff.ts";
+import type { PlanRequest } from "../inputs/planInputs.ts";
+import { sanitizeLine } from "../terminal/printable.ts";
+import { type DiffSide, listDiffLines, printUnifiedDiff } from "../terminal/unifiedDiff.ts";
 import { type DiffBlock, keepTogether, splitIntoBlocks } from "./diffBlocks.ts";
 import { listImageChanges, listImageValueChanges } from "./imageChanges.ts";
 import { mergeRehashedObjects } from "./rehashedObjects.ts";

@@ -1,5 +1,5 @@
 import { groupBy } from "../../../shared/fieldpath/collections.ts";
-import { sanitizeLine } from "../printable.ts";
+import { sanitizeLine } from "../terminal/printable.ts";
 
 /** An object or unit, and the cluster that it is in if the repository has several. */
 export interface Placed {

@@ -1,15 +1,15 @@
 /** Prints a run in the format of `-o`. */
-import type { CheckOptions } from "../arguments.ts";
-import { buildJsonReport } from "../jsonReport.ts";
+import type { CheckOptions } from "../flags/arguments.ts";
 import type { CliEnvironment, PlanRun } from "../model.ts";
-import { printSafeJson, shouldUseColor } from "../printable.ts";
-import { printTextReport, summarizeRun } from "../textReport.ts";
+import { printSafeJson, shouldUseColor } from "../terminal/printable.ts";
 import { listAnnotations } from "./annotations.ts";
 import { listCaveatAnnotations, printBaseNotes } from "./baseNotes.ts";
 import { listChangedFileAnnotations } from "./changedFiles.ts";
 import { printGithubAnnotations, printGitlabCodeQuality, printSarif } from "./ciFormats.ts";
+import { buildJsonReport } from "./jsonReport.ts";
 import { printMarkdown } from "./markdown.ts";
 import type { ObjectDiff } from "./objectDiffs.ts";
+import { printTextReport, summarizeRun } from "./textReport.ts";
 
 export function printReport(run: PlanRun, diffs: readonly ObjectDiff[], options: CheckOptions, environment: CliEnvironment): string {
   switch (options.output) {

@@ -6,7 +6,7 @@ import type { ObjectKey } from "../../../shared/manifest/model.ts";
 import type { Finding } from "../../../shared/ownership/finding.ts";
 import { isPathNamed } from "../../checks/fixes/public.ts";
 import type { DisputeReport, ObjectFinding, Plan, PlanFinding } from "../../unit/types/public.ts";
-import { requireChoice, UsageError } from "../flags.ts";
+import { requireChoice, UsageError } from "../flags/flags.ts";
 
 type NamedFinding = Pick<Finding, "path" | "fields"> & { readonly object: ObjectKey };
 

@@ -13,10 +13,10 @@ import { formatObjectKey, formatShortFieldPath } from "../../../shared/ownership
 import { countActions, listFindings, summarize } from "../../unit/plan/public.ts";
 import { summarizeEffects } from "../../unit/queries/public.ts";
 import type { Plan, Preview } from "../../unit/types/public.ts";
-import { toJsonKey, toJsonManager } from "../jsonReport.ts";
+import { printFileRewrite } from "../fix/rewrites.ts";
 import type { PlanRun } from "../model.ts";
-import { sanitizeLine } from "../printable.ts";
-import { printFileRewrite } from "../rewrites.ts";
+import { toJsonKey, toJsonManager } from "../reports/jsonReport.ts";
+import { sanitizeLine } from "../terminal/printable.ts";
 import type { DisputedField } from "./choices.ts";
 import { failsApply, listDisputedFields, namesField } from "./choices.ts";
 import { toJsonPreview, toJsonResolution } from "./resolutionJson.ts";

@@ -3,7 +3,7 @@
 import type { Intent } from "../../../shared/intents.ts";
 import type { Resolution } from "../../unit/types/public.ts";
 import type { CliEnvironment, PlanRun } from "../model.ts";
-import { printLine } from "../printable.ts";
+import { printLine } from "../terminal/printable.ts";
 import type { DisputedField } from "./choices.ts";
 import { describeDisputedField } from "./resolutionText.ts";
 

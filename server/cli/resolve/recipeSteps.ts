@@ -7,12 +7,12 @@ import { mayBeDisputed } from "../../checks/resolutions/public.ts";
 import { listFindings } from "../../unit/plan/public.ts";
 import { describeOptionStep } from "../../unit/queries/public.ts";
 import type { Plan, Preview, ResolutionRequest } from "../../unit/types/public.ts";
-import type { CheckOptions } from "../arguments.ts";
-import { applyMethodFlags, clusterFlags, inputFlags, managerFlags } from "../flagGroups.ts";
-import type { FlagGroup } from "../flags.ts";
-import { combineFlags, type ParsedFlags } from "../flags.ts";
+import type { CheckOptions } from "../flags/arguments.ts";
+import { applyMethodFlags, clusterFlags, inputFlags, managerFlags } from "../flags/flagGroups.ts";
+import type { FlagGroup } from "../flags/flags.ts";
+import { combineFlags, type ParsedFlags } from "../flags/flags.ts";
 import type { PlanRun } from "../model.ts";
-import { sanitizeLine } from "../printable.ts";
+import { sanitizeLine } from "../terminal/printable.ts";
 import type { DisputedField } from "./choices.ts";
 import { listDisputedFields } from "./choices.ts";
 

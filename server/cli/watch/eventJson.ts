@@ -4,7 +4,7 @@ import { printPath } from "../../../shared/fieldpath/printPath.ts";
 import { isCollection, mapChildren, type Value } from "../../../shared/fieldpath/value.ts";
 import { escapeInvisibleCharacters } from "../../checks/printers/public.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";
-import { toJsonManager } from "../jsonReport.ts";
+import { toJsonManager } from "../reports/jsonReport.ts";
 import { describeSecretValues, describeWatchEvent } from "./eventText.ts";
 import type { WatchEvent } from "./objectEvents.ts";
 

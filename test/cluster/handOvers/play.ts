@@ -6,7 +6,7 @@ import assert from "node:assert/strict";
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { delimiter, dirname, join } from "node:path";
-import type { JsonFinding, JsonReport } from "../../../server/cli/jsonReport.ts";
+import type { JsonFinding, JsonReport } from "../../../server/cli/reports/jsonReport.ts";
 import { runCommandLine } from "../../../server/cli/run.ts";
 import type { RetiredObject } from "../../../server/commit/migrate/retirements.ts";
 import type { Cluster } from "../../../server/io/cluster/ports.ts";

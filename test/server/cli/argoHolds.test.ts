@@ -1,6 +1,6 @@
 /** The settings with which Argo CD starts no sync although the commit changes the Application's objects. */
 import { expect, test } from "vitest";
-import type { JsonReport } from "../../../server/cli/jsonReport.ts";
+import type { JsonReport } from "../../../server/cli/reports/jsonReport.ts";
 import {
   type Commit,
   check,

@@ -1,6 +1,6 @@
 /** Deleting a deployer's object also deletes what it deployed. */
 import { expect, test } from "vitest";
-import type { JsonReport } from "../../../server/cli/jsonReport.ts";
+import type { JsonReport } from "../../../server/cli/reports/jsonReport.ts";
 import { parseJson } from "../../../shared/fieldpath/json.ts";
 import { cli } from "../../support/cli.ts";
 import { folderWith } from "../../support/folder.ts";

@@ -1,7 +1,7 @@
 /** The answers to a shell's requests. test/cluster/completion.test.ts presses Tab in the real shells. */
 import { expect, onTestFinished, test } from "vitest";
 import { commands } from "../../../server/cli/commands/index.ts";
-import { isListed } from "../../../server/cli/flags.ts";
+import { isListed } from "../../../server/cli/flags/flags.ts";
 import { createCluster } from "../../../server/io/cluster/cluster.ts";
 import type { Cluster } from "../../../server/io/cluster/ports.ts";
 import { startApiServer } from "../../support/apiServer.ts";

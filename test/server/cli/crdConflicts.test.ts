@@ -1,6 +1,6 @@
 /** A first install by Helm 4 applies the chart's crds/ over a CRD that kubectl has installed. */
 import { afterEach, expect, test, vi } from "vitest";
-import type { JsonReport } from "../../../server/cli/jsonReport.ts";
+import type { JsonReport } from "../../../server/cli/reports/jsonReport.ts";
 import { parseJson } from "../../../shared/fieldpath/json.ts";
 import { cli } from "../../support/cli.ts";
 import { liveCluster } from "../../support/cluster.ts";

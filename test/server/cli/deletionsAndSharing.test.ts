@@ -1,6 +1,6 @@
 /** Deleted and shared objects in the plan of a Flux Kustomization. */
 import { expect, test } from "vitest";
-import type { JsonReport } from "../../../server/cli/jsonReport.ts";
+import type { JsonReport } from "../../../server/cli/reports/jsonReport.ts";
 import type { ObjectReadResult } from "../../../server/io/cluster/ports.ts";
 import { cli } from "../../support/cli.ts";
 import { folderWith } from "../../support/folder.ts";

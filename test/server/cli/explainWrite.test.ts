@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import type { JsonWriteReport } from "../../../server/cli/writeReport.ts";
+import type { JsonWriteReport } from "../../../server/cli/reports/writeReport.ts";
 import { cli } from "../../support/cli.ts";
 import { folderWith } from "../../support/folder.ts";
 

@@ -1,6 +1,6 @@
 /** A Secret that is in Git without its values, which a program writes into the live object. */
 import { expect, test } from "vitest";
-import type { JsonReport } from "../../../server/cli/jsonReport.ts";
+import type { JsonReport } from "../../../server/cli/reports/jsonReport.ts";
 import {
   type Commit,
   config,

@@ -2,7 +2,7 @@ import fs from "node:fs";
 import path from "node:path";
 import { applyPatch } from "diff";
 import { expect, onTestFinished, test, vi } from "vitest";
-import { mergeRewrites, printFileRewrite, writeRewrites } from "../../../server/cli/rewrites.ts";
+import { mergeRewrites, printFileRewrite, writeRewrites } from "../../../server/cli/fix/rewrites.ts";
 import { cli } from "../../support/cli.ts";
 import { folderWith } from "../../support/folder.ts";
 

@@ -1,7 +1,7 @@
 /** Which releases a helmfile deploys. The expected ones are those that helmfile 1.5 builds. */
 import path from "node:path";
 import { expect, test } from "vitest";
-import type { JsonReport } from "../../../server/cli/jsonReport.ts";
+import type { JsonReport } from "../../../server/cli/reports/jsonReport.ts";
 import { cli } from "../../support/cli.ts";
 import { createFakeCluster } from "../../support/cluster.ts";
 import { folderWith } from "../../support/folder.ts";

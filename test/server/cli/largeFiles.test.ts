@@ -2,7 +2,7 @@
 import fs, { truncateSync } from "node:fs";
 import path from "node:path";
 import { expect, test, vi } from "vitest";
-import type { JsonUnit } from "../../../server/cli/jsonReport.ts";
+import type { JsonUnit } from "../../../server/cli/reports/jsonReport.ts";
 import { createErrorWithCode } from "../../../server/io/files/fileCalls.ts";
 import { cli } from "../../support/cli.ts";
 import { folderWith } from "../../support/folder.ts";

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import type { JsonReport } from "../../../server/cli/jsonReport.ts";
+import type { JsonReport } from "../../../server/cli/reports/jsonReport.ts";
 import { pinOciChartAdvice } from "../../../server/io/remoteSources/address.ts";
 import { deployerObject } from "../../support/catalog.ts";
 import { cli } from "../../support/cli.ts";

@@ -1,6 +1,6 @@
 /** A managedFields entry at an old version of a custom resource. test/cluster/lostVersions.test.ts compares this with a real server. */
 import { expect, test } from "vitest";
-import type { JsonReport } from "../../../server/cli/jsonReport.ts";
+import type { JsonReport } from "../../../server/cli/reports/jsonReport.ts";
 import { cli } from "../../support/cli.ts";
 import { folderWith } from "../../support/folder.ts";
 

@@ -3,7 +3,7 @@ import { execFileSync } from "node:child_process";
 import { writeFileSync } from "node:fs";
 import path from "node:path";
 import { expect, test } from "vitest";
-import type { JsonReport } from "../../../server/cli/jsonReport.ts";
+import type { JsonReport } from "../../../server/cli/reports/jsonReport.ts";
 import { cli } from "../../support/cli.ts";
 import { folderWith } from "../../support/folder.ts";
 import { createSourceEnvironment, startGitServer } from "../../support/remoteSources.ts";

@@ -5,7 +5,7 @@ import path from "node:path";
 import Ajv from "ajv";
 import { marked } from "marked";
 import { describe, expect, test } from "vitest";
-import type { JsonUnit } from "../../../server/cli/jsonReport.ts";
+import type { JsonUnit } from "../../../server/cli/reports/jsonReport.ts";
 import { parseJson } from "../../../shared/fieldpath/json.ts";
 import { cli } from "../../support/cli.ts";
 import { folderWith } from "../../support/folder.ts";

@@ -2,7 +2,7 @@
 import { mkdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { describe, expect, test } from "vitest";
-import type { JsonReport } from "../../../server/cli/jsonReport.ts";
+import type { JsonReport } from "../../../server/cli/reports/jsonReport.ts";
 import { packTgzArchive } from "../../../server/io/remoteSources/archive.ts";
 import { configMap, deployerObject } from "../../support/catalog.ts";
 import { cli } from "../../support/cli.ts";

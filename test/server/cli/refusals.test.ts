@@ -2,7 +2,7 @@
 import { readdirSync, readFileSync } from "node:fs";
 import path from "node:path";
 import { afterEach, describe, expect, test, vi } from "vitest";
-import type { JsonReport } from "../../../server/cli/jsonReport.ts";
+import type { JsonReport } from "../../../server/cli/reports/jsonReport.ts";
 import type { Cluster } from "../../../server/io/cluster/ports.ts";
 import { formatKindAndName } from "../../../server/io/files/index/indexedFile.ts";
 import { readDocumentsAsKubectl } from "../../../shared/manifest/kubectlValues.ts";

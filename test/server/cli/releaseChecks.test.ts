@@ -1,6 +1,6 @@
 /** The checks of a release as a whole, and what a chart may look up. test/cluster/chartRelease.test.ts compares them with the real Helm. */
 import { expect, test } from "vitest";
-import type { JsonReport } from "../../../server/cli/jsonReport.ts";
+import type { JsonReport } from "../../../server/cli/reports/jsonReport.ts";
 import type { Cluster } from "../../../server/io/cluster/ports.ts";
 import { readLookup } from "../../../server/unit/liveState/chartLookups.ts";
 import { parseJson } from "../../../shared/fieldpath/json.ts";

@@ -2,7 +2,7 @@
 import { gzipSync } from "node:zlib";
 import { expect, onTestFinished, test } from "vitest";
 import { stringify } from "yaml";
-import type { JsonReport } from "../../../server/cli/jsonReport.ts";
+import type { JsonReport } from "../../../server/cli/reports/jsonReport.ts";
 import type { Cluster } from "../../../server/io/cluster/ports.ts";
 import { fromPlainJson } from "../../../shared/fieldpath/value.ts";
 import { cli } from "../../support/cli.ts";

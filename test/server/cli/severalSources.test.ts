@@ -1,6 +1,6 @@
 /** A source that cannot be rendered here hides no fault of the unit's other sources. */
 import { expect, test } from "vitest";
-import type { JsonReport } from "../../../server/cli/jsonReport.ts";
+import type { JsonReport } from "../../../server/cli/reports/jsonReport.ts";
 import { cli } from "../../support/cli.ts";
 import { application, claim, repositoryUrl, toYaml } from "../../support/environments.ts";
 import { folderWith } from "../../support/folder.ts";

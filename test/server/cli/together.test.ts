@@ -1,7 +1,7 @@
 /** Files checked together are applied together: one may define what another needs, or overwrite what another sets. */
 import path from "node:path";
 import { describe, expect, test } from "vitest";
-import type { JsonReport } from "../../../server/cli/jsonReport.ts";
+import type { JsonReport } from "../../../server/cli/reports/jsonReport.ts";
 import { runCommandLine } from "../../../server/cli/run.ts";
 import type { Cluster } from "../../../server/io/cluster/ports.ts";
 import { createFakeCluster } from "../../support/cluster.ts";

@@ -1,6 +1,6 @@
 /** An ApplicationSet whose Applications cannot be listed, in a cluster and in saved files. */
 import { expect, test } from "vitest";
-import type { JsonReport } from "../../../server/cli/jsonReport.ts";
+import type { JsonReport } from "../../../server/cli/reports/jsonReport.ts";
 import { printSavedCluster } from "../../../server/cli/saved/format.ts";
 import { createClusterResponseRecorder } from "../../../server/cli/saved/record.ts";
 import type { Cluster, ObjectList } from "../../../server/io/cluster/ports.ts";

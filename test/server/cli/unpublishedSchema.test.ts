@@ -1,6 +1,6 @@
 /** A chart's custom resource whose kind the cluster serves without a schema. */
 import { expect, test } from "vitest";
-import type { JsonReport } from "../../../server/cli/jsonReport.ts";
+import type { JsonReport } from "../../../server/cli/reports/jsonReport.ts";
 import { parseJson } from "../../../shared/fieldpath/json.ts";
 import { cli } from "../../support/cli.ts";
 import { liveCluster } from "../../support/cluster.ts";

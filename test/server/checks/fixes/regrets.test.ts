@@ -5,7 +5,7 @@ import { readFileSync } from "node:fs";
 import path from "node:path";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { parse } from "yaml";
-import type { JsonReport } from "../../../../server/cli/jsonReport.ts";
+import type { JsonReport } from "../../../../server/cli/reports/jsonReport.ts";
 import { applyEdits } from "../../../../shared/manifest/applyEdits.ts";
 import { checkDiagnostics, fixIds } from "../../../support/check.ts";
 import { cli } from "../../../support/cli.ts";

@@ -1,6 +1,6 @@
 /** Where the policies for a workload's pods come from, and when a violation is not reported. test/cluster compares the checks themselves. */
 import { describe, expect, test } from "vitest";
-import type { JsonReport } from "../../../../server/cli/jsonReport.ts";
+import type { JsonReport } from "../../../../server/cli/reports/jsonReport.ts";
 import type { Cluster } from "../../../../server/io/cluster/ports.ts";
 import * as argo from "../../../support/argoCommit.ts";
 import { cli } from "../../../support/cli.ts";

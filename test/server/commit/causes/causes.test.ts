@@ -2,7 +2,7 @@
 import { globSync, readFileSync, rmSync } from "node:fs";
 import path from "node:path";
 import { describe, expect, test } from "vitest";
-import type { JsonReport } from "../../../../server/cli/jsonReport.ts";
+import type { JsonReport } from "../../../../server/cli/reports/jsonReport.ts";
 import { checkWorkspaceRequest, unitProblemsRequest } from "../../../../shared/protocol/units.ts";
 import { config, createApplication, print } from "../../../support/argoCommit.ts";
 import { cli } from "../../../support/cli.ts";

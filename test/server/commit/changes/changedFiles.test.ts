@@ -2,7 +2,7 @@
 import { rmSync } from "node:fs";
 import path from "node:path";
 import { describe, expect, test } from "vitest";
-import type { JsonReport } from "../../../../server/cli/jsonReport.ts";
+import type { JsonReport } from "../../../../server/cli/reports/jsonReport.ts";
 import { cli } from "../../../support/cli.ts";
 import { application, appliedByFlux, fluxKustomization, repositoryUrl, toYaml } from "../../../support/environments.ts";
 import { pathWithHelm } from "../../../support/helm.ts";

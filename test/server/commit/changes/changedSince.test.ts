@@ -2,7 +2,7 @@
 import { mkdirSync, rmSync, symlinkSync } from "node:fs";
 import path from "node:path";
 import { describe, expect, test } from "vitest";
-import type { JsonUnit } from "../../../../server/cli/jsonReport.ts";
+import type { JsonUnit } from "../../../../server/cli/reports/jsonReport.ts";
 import { cli } from "../../../support/cli.ts";
 import { pathWithHelm } from "../../../support/helm.ts";
 import { type Repository, repositoryIn, repositoryWith } from "../../../support/repository.ts";

@@ -1,7 +1,7 @@
 /** `--fail-on data-loss` stops a change after which nothing accounts for a claim, whatever was not rendered, and passes the others. */
 import path from "node:path";
 import { describe, expect, test } from "vitest";
-import type { JsonReport } from "../../../../server/cli/jsonReport.ts";
+import type { JsonReport } from "../../../../server/cli/reports/jsonReport.ts";
 import { cli } from "../../../support/cli.ts";
 import { application, fluxKustomization, type Manifest, repositoryUrl, toYaml } from "../../../support/environments.ts";
 import { pathWithHelm } from "../../../support/helm.ts";

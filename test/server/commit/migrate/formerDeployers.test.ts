@@ -2,7 +2,7 @@
 import { cpSync, existsSync, readFileSync } from "node:fs";
 import path from "node:path";
 import { describe, expect, test } from "vitest";
-import type { JsonReport } from "../../../../server/cli/jsonReport.ts";
+import type { JsonReport } from "../../../../server/cli/reports/jsonReport.ts";
 import { droppedFields, listFieldsSaidToStay } from "../../../cluster/handOvers/play.ts";
 import { readRecordedHandOvers } from "../../../controllers/handOvers/recorded.ts";
 import { cli } from "../../../support/cli.ts";

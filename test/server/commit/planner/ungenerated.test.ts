@@ -1,6 +1,6 @@
 /** The Applications that an ApplicationSet no longer generates. */
 import { expect, test } from "vitest";
-import type { JsonReport } from "../../../../server/cli/jsonReport.ts";
+import type { JsonReport } from "../../../../server/cli/reports/jsonReport.ts";
 import { cli } from "../../../support/cli.ts";
 import { repositoryWith } from "../../../support/repository.ts";
 

@@ -1,7 +1,7 @@
 /** Pure functions: nothing here is contacted. */
 import { expect, test } from "vitest";
 import { commands } from "../../../../server/cli/commands/index.ts";
-import { parseCommandLine } from "../../../../server/cli/program.ts";
+import { parseCommandLine } from "../../../../server/cli/flags/program.ts";
 import { parseSourceAddress } from "../../../../server/io/remoteSources/address.ts";
 import { FetchError, HostNotAllowedError, parseFetchToolError } from "../../../../server/io/remoteSources/fetchError.ts";
 import type { RemoteSource } from "../../../../server/io/remoteSources/model.ts";

@@ -3,7 +3,7 @@ import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, symlinkSync, 
 import type { ServerResponse } from "node:http";
 import path from "node:path";
 import { beforeAll, describe, expect, onTestFinished, test } from "vitest";
-import { createCliSourceResolver } from "../../../../server/cli/fetchFlags.ts";
+import { createCliSourceResolver } from "../../../../server/cli/flags/fetchFlags.ts";
 import type { RemoteSource, SourceLookupResult } from "../../../../server/io/remoteSources/model.ts";
 import { getSourceCacheFolder } from "../../../../server/io/remoteSources/resolver.ts";
 import { startApiServer } from "../../../support/apiServer.ts";

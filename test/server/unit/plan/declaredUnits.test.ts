@@ -1,6 +1,6 @@
 /** The units that a HelmRelease, an Application or a Flux Kustomization declares, in the editor and on the command line. */
 import { afterEach, beforeEach, describe, expect, onTestFinished, test, vi } from "vitest";
-import type { JsonReport } from "../../../../server/cli/jsonReport.ts";
+import type { JsonReport } from "../../../../server/cli/reports/jsonReport.ts";
 import { listUnitResults } from "../../../../server/editor/store/unitResults.ts";
 import { cli } from "../../../support/cli.ts";
 import { liveCluster } from "../../../support/cluster.ts";

@@ -1,8 +1,8 @@
 /** An apply has the same plan however it is named, and nothing unchecked passes as checked. */
 import path from "node:path";
 import { afterEach, beforeEach, describe, expect, onTestFinished, test, vi } from "vitest";
-import { buildJsonReport, type JsonReport } from "../../../../server/cli/jsonReport.ts";
-import { createProgressLine } from "../../../../server/cli/progress.ts";
+import { buildJsonReport, type JsonReport } from "../../../../server/cli/reports/jsonReport.ts";
+import { createProgressLine } from "../../../../server/cli/terminal/progress.ts";
 import { openSession } from "../../../../server/editor/session/openSession.ts";
 import { migrateFilesRequest } from "../../../../shared/messages.ts";
 import { type Settings, settings } from "../../../../shared/settings.ts";

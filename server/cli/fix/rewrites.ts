@@ -1,0 +1,190 @@
+/** Merges, prints and writes the file changes that plans propose. */
+import fs from "node:fs";
+import { isDeepStrictEqual } from "node:util";
+import { applyEdits } from "../../../shared/manifest/applyEdits.ts";
+import { rangesTouch, type TextEdit } from "../../../shared/manifest/model.ts";
+import { encodeLikeOriginal, getErrorCode, readRegularFile } from "../../io/files/public.ts";
+import { type StagedFile, stageFile } from "../../io/files/writeAtomically.ts";
+import { redactForCodeFrames, redactSecrets } from "../../unit/plan/public.ts";
+import type { FileRewrite, ObjectFinding, Plan, PlanFinding } from "../../unit/types/public.ts";
+import { type DiffSide, printUnifiedDiff } from "../terminal/unifiedDiff.ts";
+
+type FileEdits = Pick<FileRewrite, "file" | "text" | "edits">;
+
+interface MergedRewrites {
+  /** One rewrite per file. */
+  readonly rewrites: readonly FileRewrite[];
+  /** The rewrites that overlap an earlier one. Each is left out whole, because its edits were simulated together. */
+  readonly overlappingRewrites: readonly FileRewrite[];
+}
+
+/** Merges the rewrites of all units. Where two units change the same place, the first one wins. */
+export function mergeRewrites(plans: readonly Pick<Plan, "rewrites">[]): MergedRewrites {
+  const postponed: FileRewrite[] = [];
+  const rewritesByFile = new Map<string, FileRewrite>();
+  for (const rewrite of plans.flatMap(({ rewrites = [] }) => rewrites)) {
+    const mergedRewrite = rewritesByFile.get(rewrite.file) ?? { ...rewrite, edits: [], fields: [], resolved: [] };
+    if (
+      mergedRewrite.text !== rewrite.text ||
+      rewrite.edits.some(({ range }) => mergedRewrite.edits.some((edit) => rangesTouch(edit.range, range)))
+    ) {
+      const isMerged = (edit: TextEdit): boolean => mergedRewrite.edits.some((mergedEdit) => isDeepStrictEqual(mergedEdit, edit));
+      if (!rewrite.edits.every(isMerged)) postponed.push(rewrite);
+      else rewritesByFile.set(rewrite.file, { ...mergedRewrite, resolved: [...mergedRewrite.resolved, ...rewrite.resolved] });
+      continue;
+    }
+    rewritesByFile.set(rewrite.file, {
+      ...mergedRewrite,
+      edits: [...mergedRewrite.edits, ...rewrite.edits],
+      fields: [...mergedRewrite.fields, ...rewrite.fields],
+      resolved: [...mergedRewrite.resolved, ...rewrite.resolved],
+    });
+  }
+  return { rewrites: [...rewritesByFile.values()], overlappingRewrites: postponed };
+}
+
+/**
+ * Formats a rewrite as a unified diff, with the same redaction as code frames. `findings` are the findings in that file. A changed line is
+ * also shown if its value is part of one of the `publicTexts`.
+ */
+export function printFileRewrite(
+  { file, text, edits }: FileEdits,
+  name: string,
+  findings: readonly ObjectFinding<PlanFinding>[],
+  useColor: boolean,
+  publicTexts: readonly string[] = [],
+): string {
+  const editedText = applyEdits(text, edits);
+  const toDiffSide = (content: string, otherContent: string, sideFindings: readonly ObjectFinding<PlanFinding>[]): DiffSide => {
+    const redactedLines = redactForCodeFrames(file, content, sideFindings).split(/\r?\n/);
+    // A Secret's value may happen to be a part of a public text.
+    const linesWithoutSecrets = (/\bkind["']?: *["']?Secret\b/.test(content) ? redactSecrets(content) : content).split(/\r?\n/);
+    const otherLines = new Set(otherContent.split(/\r?\n/));
+    return {
+      name,
+      text: content,
+      show(line, originalLine) {
+        const isShowable = !otherLines.has(originalLine) && linesWithoutSecrets[line]?.trim() === originalLine.trim();
+        const publicLine = isShowable ? showPublicValues(originalLine, otherContent, publicTexts) : undefined;
+        if (publicLine !== undefined && (publicLine === originalLine || redactedLines[line] !== originalLine)) return publicLine;
+        return redactedLines[line]?.trim() ? redactedLines[line] : originalLine.replace(/\S.*/s, "•••");
+      },
+    };
+  };
+  const shiftedFindings = findings.flatMap((finding) => shiftFindingByEdits(finding, edits));
+  return printUnifiedDiff(toDiffSide(text, editedText, findings), toDiffSide(editedText, text, shiftedFindings), useColor);
+}
+
+/**
+ * A line of YAML with its keys and those values that are a public text, or a part of one such as an image's tag. Other values and a comment
+ * are hidden. Undefined if that hides its only value. `otherContent` is the other side of the diff.
+ */
+function showPublicValues(line: string, otherContent: string, publicTexts: readonly string[]): string | undefined {
+  const isPublic = (text: string): boolean => {
+    const value = text.trim().replace(/^["']|["']$|^[|>][+-]?$/g, "");
+    return publicTexts.some((publicText) => publicText.includes(value) || JSON.stringify(publicText).includes(value));
+  };
+  const [prefix = ""] = /^ *(?:- )?(?:"?[\w./-]+"?:(?: +|$))?/.exec(line) ?? [];
+  const rest = line.slice(prefix.length);
+  if (isPublic(rest)) return line;
+  const commentStart = rest.search(/(?:^| )#/);
+  const value = commentStart < 0 ? rest : rest.slice(0, commentStart);
+  const comment = commentStart < 0 ? "" : " # •••";
+  if (isPublic(value)) return prefix === "" && value === "" ? undefined : `${prefix}${value}`.trimEnd() + comment;
+  if (!/^[[{]/.test(value)) return undefined;
+  let previousOffset = 0;
+  // A quoted text may hold anything that looks like a key or a separator, so it is one token.
+  const flowText = value.replace(/"(?:[^"\\]|\\.)*"?|'[^']*'?|[^\s,[\]{}]+/g, (token: string, offset: number) => {
+    const isKey = /^[\w./-]+:$/.test(token) && /[{,] ?$/.test(value.slice(Math.max(0, offset - 2), offset));
+    const isUnchanged = otherContent.includes(value.slice(previousOffset, offset + token.length + 1));
+    previousOffset = offset;
+    return isKey || (isPublic(token) && !isUnchanged) ? token : "•••";
+  });
+  return prefix + flowText + comment;
+}
+
+/** Moves a finding to its position after the edits. Returns an empty list if an edit replaces that position. */
+function shiftFindingByEdits(finding: ObjectFinding<PlanFinding>, edits: readonly TextEdit[]): readonly ObjectFinding<PlanFinding>[] {
+  const precedingEdits = edits.filter(({ range }) => range.start <= finding.range.start);
+  if (precedingEdits.some(({ range }) => range.end > finding.range.start)) return [];
+  const start = precedingEdits.reduce(
+    (offset, { range, newText }) => offset + newText.length - (range.end - range.start),
+    finding.range.start,
+  );
+  return [{ ...finding, range: { start, end: start } }];
+}
+
+const maxFileBytes = 256 * 1024 * 1024;
+
+/** Why a file was not written. `problem` ends the sentence "cannot write FILE: ". */
+interface WriteProblem {
+  readonly file: string;
+  readonly problem: string;
+}
+
+interface Replacement {
+  readonly file: string;
+  readonly originalBytes: Buffer;
+  readonly editedBytes: Buffer;
+}
+
+/** Writes all rewrites or none. Resolves to an empty list on success, and otherwise to the files that prevented it. */
+export async function writeRewrites(rewrites: readonly FileEdits[]): Promise<readonly WriteProblem[]> {
+  const problems: WriteProblem[] = [];
+  // A symbolic link gives one file two names, and the second write would undo the first.
+  const replacementsByRealPath = new Map<string, Replacement>();
+  for (const { file, text, edits } of rewrites) {
+    try {
+      const originalBytes = await readRegularFile(file, maxFileBytes);
+      const encode = (content: string): Buffer => encodeLikeOriginal(originalBytes, content.replace(/^\ufeff/, ""));
+      const editedBytes = encode(applyEdits(text, edits));
+      const realPath = fs.realpathSync(file);
+      if (!encode(text).equals(originalBytes))
+        problems.push({ file, problem: "it has changed since it was read, or is neither UTF-8 nor UTF-16. Check it and try again" });
+      else if (replacementsByRealPath.get(realPath)?.editedBytes.equals(editedBytes) === false)
+        problems.push({ file, problem: "the same file also gets other edits. Run the command for one input at a time" });
+      else replacementsByRealPath.set(realPath, { file, originalBytes, editedBytes });
+    } catch (error) {
+      problems.push(toWriteProblem(file, error));
+    }
+  }
+  return problems.length > 0 ? problems : replaceFiles([...replacementsByRealPath.values()]);
+}
+
+/** It is synchronous so that neither a signal handler nor a closed pipe can end the process between two files. */
+function replaceFiles(replacements: readonly Replacement[]): readonly WriteProblem[] {
+  const stagedFiles: StagedFile[] = [];
+  const problems: WriteProblem[] = [];
+  const attempt = (file: string, step: () => void, toProblem = toWriteProblem): boolean => {
+    try {
+      step();
+      return true;
+    } catch (error) {
+      problems.push(toProblem(file, error));
+      return false;
+    }
+  };
+  // The originals are staged too, so that a rollback works on a full disk.
+  const swaps: { readonly file: string; readonly edited: StagedFile; readonly original: StagedFile }[] = [];
+  const stage = (file: string, content: Buffer): StagedFile => {
+    const stagedFile = stageFile(file, content);
+    stagedFiles.push(stagedFile);
+    return stagedFile;
+  };
+  for (const { file, originalBytes, editedBytes } of replacements)
+    attempt(file, () => swaps.push({ file, edited: stage(file, editedBytes), original: stage(file, originalBytes) }));
+  if (problems.length === 0) {
+    const failedIndex = swaps.findIndex(({ file, edited }) => !attempt(file, edited.commit));
+    for (const { file, original } of swaps.slice(0, Math.max(failedIndex, 0))) attempt(file, original.commit, toRollbackProblem);
+  }
+  for (const stagedFile of stagedFiles) stagedFile.discard();
+  return problems;
+}
+
+function toWriteProblem(file: string, error: unknown): WriteProblem {
+  return { file, problem: `${getErrorCode(error)}. Check the free space, and the permissions of the file and its folder` };
+}
+
+function toRollbackProblem(file: string, error: unknown): WriteProblem {
+  return { file, problem: `${getErrorCode(error)} while restoring it, so it keeps the new content. Undo that edit yourself` };
+}

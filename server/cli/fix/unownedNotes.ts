@@ -1,0 +1,58 @@
+/** What `fix --unowned` prints below its diff. */
+
+import { formatObjectKey } from "../../../shared/ownership/words.ts";
+import { describeWhatNewClusterLacks } from "../../checks/fixes/public.ts";
+import { composeResolutionTitle } from "../../unit/queries/public.ts";
+import type { FileRewrite } from "../../unit/types/public.ts";
+import type { PlanRun } from "../model.ts";
+
+export function describeUnownedFields({ plans, getFileName }: PlanRun, rewrites: readonly FileRewrite[]): readonly string[] {
+  const disputes = plans.flatMap((plan) => plan.rewrites ?? []).flatMap(({ unowned }) => unowned?.disputes ?? []);
+  const resolvedIds = new Set(disputes.filter(({ finding }) => finding.dispute.chosen !== undefined).map(({ fieldId }) => fieldId));
+  return rewrites.flatMap(({ file, fields }) => {
+    const keptFieldNotes = fields
+      .filter(({ id, state }) => state !== "ticked" && !resolvedIds.has(id))
+      .map(({ name, object, reason }) => `kept ${name} of ${object}: ${reason}`);
+    // The diff of a values file hides the values, since any of them may be a secret.
+    const editNotes = fields.flatMap(({ state, name, object, instruction }) =>
+      state === "ticked" && instruction !== undefined ? [`to leave ${name} of ${object} to its owner: ${instruction}`] : [],
+    );
+    return [
+      ...new Set([...editNotes, ...keptFieldNotes]),
+      ...(fields.some(({ state }) => state === "ticked") ? [describeWhatNewClusterLacks(fields)] : []),
+    ].map((line) => `${getFileName(file)}: ${line}`);
+  });
+}
+
+/** These notes come last, since an apply without their commands resets the removed fields. */
+export function describeCommandsToRunFirst(rewrites: readonly FileRewrite[]): readonly string[] {
+  const notes = rewrites
+    .flatMap(({ fields }) => fields)
+    .flatMap(({ state, command, name, object }) =>
+      state === "ticked" && command !== undefined
+        ? [
+            `warning: the next apply resets ${name} of ${object} unless you first run this${command.lacksContext ? " against its cluster" : ""}: ${command.line}`,
+          ]
+        : [],
+    );
+  return [...new Set(notes)];
+}
+
+/** Names each unit's resolved conflicts, and says whether its apply will succeed. That is unknown if some of its edits are postponed. */
+export function describeUnitOutcomes({ plans, getFileName }: PlanRun, postponedRewrites: readonly FileRewrite[]): readonly string[] {
+  return plans.flatMap(({ rewrites = [] }) => {
+    if (rewrites.some((rewrite) => postponedRewrites.includes(rewrite))) return [];
+    return rewrites.flatMap(({ unowned }) => {
+      if (unowned === undefined) return [];
+      const { disputes, verdict, file } = unowned;
+      const resolutionNotes = disputes.flatMap(({ finding: { object, dispute } }) => {
+        // The notes about the fields name what is left to its owner.
+        const resolution = dispute.resolutions.find(({ intent }) => intent === dispute.chosen && intent !== "leave");
+        return resolution === undefined ? [] : `${formatObjectKey(object)}: ${composeResolutionTitle(resolution)}`;
+      });
+      const hasChoice = disputes.some(({ finding }) => finding.dispute.chosen === undefined);
+      const advice = verdict.outcome === "fails" && hasChoice ? ". To choose for each, use kubectl ownership resolve" : "";
+      return [...resolutionNotes, verdict.text + advice].map((line) => (file === undefined ? line : `${getFileName(file)}: ${line}`));
+    });
+  });
+}

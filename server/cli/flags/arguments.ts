@@ -1,0 +1,108 @@
+/** The option types that the flags shared by the CLI commands are parsed into. */
+
+import type { applyMethods } from "../../../shared/manifest/pathRules.ts";
+import type { Severity } from "../../../shared/ownership/finding.ts";
+import type { Impersonation } from "../../io/cluster/config/impersonation.ts";
+import type { HelmCapabilities } from "../../io/cluster/ports.ts";
+import type { FetchPolicy } from "../../io/remoteSources/public.ts";
+import type { Release, UpgradeFlags } from "../../repository/render/public.ts";
+import type { UnitFilter } from "../../unit/types/public.ts";
+import type { ReleaseOptions } from "./helmFlags.ts";
+
+/** Where live objects and schemas come from. */
+export interface ClusterOptions {
+  /** The path of saved live objects; undefined to read from the cluster. */
+  readonly live: string | undefined;
+  /** Files and folders of CustomResourceDefinitions, for kinds that no cluster describes. */
+  readonly crds: readonly string[];
+  readonly context: string | undefined;
+  /** Allows contacting the context that a `.field-ownership.yaml` names. */
+  readonly allowsProjectConfigContext: boolean;
+  readonly namespace: string | undefined;
+  readonly kubeconfig: string | undefined;
+  readonly requestTimeoutMs?: number | undefined;
+  readonly impersonation?: Impersonation;
+}
+
+/** The options of `check`. */
+export interface CheckOptions extends ClusterOptions {
+  /** Files, folders and `-` for stdin, in the order given. */
+  readonly inputs: readonly string[];
+  readonly recursive: boolean;
+  /** The folder of a kustomization to render and check. */
+  readonly kustomize: string | undefined;
+  /** The Helm chart to render and check. */
+  readonly chart: ChartFlags | undefined;
+  /** The cluster capabilities with which every Helm chart is rendered. */
+  readonly capabilities?: HelmCapabilities;
+  /** A helmfile, or `-` for the output of `helmfile build`. */
+  readonly helmfile?: string;
+  /** Which remote charts and bases may be downloaded. If absent, nothing is. */
+  readonly fetch?: FetchPolicy;
+  readonly fieldManager: string | undefined;
+  /** The apply method; undefined to infer it per object. */
+  readonly applyWith: (typeof applyMethods)[number] | undefined;
+  /** The path of a file with the manifest of the last Helm release. */
+  readonly released: string | undefined;
+  /** Reads the last release's manifest from Helm's release Secrets. */
+  readonly readRelease: boolean;
+  readonly upgradeFlags?: UpgradeFlags;
+  readonly forceConflicts: boolean;
+  /** Also verifies predictions with server-side dry runs. */
+  readonly verify: boolean;
+  /** Treats an object that could not be checked as a failure. */
+  readonly strict: boolean;
+  /** The text report prints long commands too. */
+  readonly printsFullCommands?: boolean;
+  /** The causes and kinds that need not be checked. */
+  readonly outOfScope?: readonly string[];
+  readonly changedSince?: string | undefined;
+  /** The Git revision to compare with, in place of a cluster. */
+  readonly base?: string | undefined;
+  readonly shard?: UnitFilter["shard"];
+  /** The lowest severity that fails the command; default error. `data-loss` fails on errors and on findings with `dataLoss`. */
+  readonly failOn?: Severity | "data-loss" | "never" | undefined;
+  readonly output: "text" | "json" | "markdown" | "github" | "gitlab" | "sarif";
+  readonly color: "auto" | "always" | "never";
+}
+
+/** The options for which a command has no flags. The field manager and apply method are detected. */
+export const defaultCheckOptions: Omit<CheckOptions, keyof ClusterOptions | "inputs"> = {
+  ...{ recursive: false, kustomize: undefined, chart: undefined, fieldManager: undefined, applyWith: undefined, released: undefined },
+  ...{ readRelease: false, forceConflicts: false, verify: false, strict: false, output: "text", color: "never" },
+};
+
+/** The flags that describe a Helm release. */
+export interface ChartFlags {
+  /** The chart: a folder, a `.tgz`, `REPO/NAME` or a URL. */
+  readonly folder: string;
+  readonly version?: string | undefined;
+  readonly allowsPrerelease?: boolean | undefined;
+  readonly options: ReleaseOptions;
+  /** The names of the passed flags that tell Helm how to download, such as "--username". Their values are not kept. */
+  readonly downloadFlags?: readonly string[];
+  readonly valuesPolicy?: Release["valuesPolicy"];
+  /** If true, infers from the live objects whether Helm applies the chart or kubectl applies the output of `helm template`. */
+  readonly detectsTool?: boolean;
+  readonly values: readonly string[];
+  /** The release name; undefined to infer it. */
+  readonly release: string | undefined;
+  /** `--set` and similar flags with their values, passed through to Helm. */
+  readonly passed: readonly string[];
+}
+
+/** The options of `migrate`. */
+export interface MigrateOptions extends CheckOptions {
+  /** The path of the undo script; undefined to use a default name. */
+  readonly undoScriptPath: string | undefined;
+  /** Set to retire former deployers, in place of the migration to server-side apply. */
+  readonly retire?: RetireOptions | undefined;
+}
+
+export interface RetireOptions {
+  /** A field manager, a tool, or "all". */
+  readonly manager: string;
+  /** The only object to plan, as KIND/NAME. */
+  readonly object: string | undefined;
+  readonly scriptPath: string | undefined;
+}

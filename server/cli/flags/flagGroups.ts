@@ -1,0 +1,236 @@
+/** The flags that several commands share. */
+
+import { applyMethods } from "../../../shared/manifest/pathRules.ts";
+import type { ChartFlags, CheckOptions, ClusterOptions } from "./arguments.ts";
+import { fetchFlags } from "./fetchFlags.ts";
+import { type CliFlag, type FlagGroup, type ParsedFlags, putInSection, UsageError } from "./flags.ts";
+import { hiddenHelmFlags, listPassedDownloadFlags, listRefusableFlags, readReleaseOptions } from "./helmFlags.ts";
+
+/** The `--set` flags, which are passed to `helm template` unchanged. */
+const helmSetFlags: readonly CliFlag[] = [
+  { name: "set", value: "KEY=VALUE", description: "set a chart value, as in Helm" },
+  { name: "set-string", value: "KEY=VALUE", description: "set a string value" },
+  { name: "set-json", value: "KEY=JSON", description: "set a JSON value" },
+  { name: "set-literal", value: "KEY=VALUE", description: "set a literal string value" },
+];
+
+const capabilityFlags: readonly CliFlag[] = [
+  { name: "api-versions", short: "a", value: "VERSION", description: "an API version for the chart's .Capabilities" },
+  { name: "kube-version", value: "VERSION", description: "the Kubernetes version for the chart's .Capabilities" },
+];
+
+const chartFlags: readonly CliFlag[] = [
+  { name: "chart-version", value: "VERSION", description: "the version or range of a remote chart (default: the latest)" },
+  { name: "values", value: "FILE", description: "a values file of the chart (repeatable)" },
+  { name: "release", value: "NAME", description: "the release name (default: detected)" },
+  { name: "reset-values", description: "the upgrade uses --reset-values" },
+  { name: "reuse-values", description: "the upgrade uses --reuse-values" },
+  { name: "reset-then-reuse-values", description: "the upgrade uses --reset-then-reuse-values" },
+  ...helmSetFlags,
+  ...hiddenHelmFlags,
+];
+
+/** The flags that select what is applied: files, a kustomization, a chart or a helmfile. */
+export const inputFlags: FlagGroup<
+  Pick<CheckOptions, "inputs" | "recursive" | "kustomize" | "helmfile" | "chart" | "capabilities" | "fetch">
+> = {
+  flags: [
+    { name: "filename", short: "f", value: "PATH", description: "a manifest, a folder of manifests, or - for stdin (repeatable)" },
+    { name: "recursive", short: "R", description: "include subfolders" },
+    { name: "kustomize", short: "k", value: "FOLDER", description: "a kustomization" },
+    {
+      name: "helm",
+      value: "CHART",
+      completion: "files",
+      description: "a Helm chart: a folder, a .tgz, REPO/NAME or oci://…; accepts the flags of helm upgrade",
+    },
+    ...putInSection("helm", [
+      ...chartFlags,
+      ...capabilityFlags,
+      { name: "helmfile", value: "FILE", description: "a plain helmfile, or - for the output of helmfile build --embed-values" },
+    ]),
+    ...putInSection("download", fetchFlags.flags),
+  ],
+  read(parsedFlags) {
+    const inputs = [...parsedFlags.positionals, ...parsedFlags.list("filename")];
+    const kustomize = parsedFlags.getString("kustomize");
+    const folder = parsedFlags.getString("helm");
+    const helmfile = parsedFlags.getString("helmfile");
+    const inputsByFlag = { "-f": inputs[0], "-k": kustomize, "--helm": folder, "--helmfile": helmfile };
+    const usedInputFlags = Object.entries(inputsByFlag).flatMap(([flag, input]) => (input === undefined ? [] : flag));
+    if (usedInputFlags.length > 1) throw new UsageError(`use ${usedInputFlags.join(" or ")}: each is an apply of its own`);
+    if (usedInputFlags.length === 0)
+      throw new UsageError("nothing to check: pass -f FILE, -f FOLDER, -k FOLDER, --helm CHART or -f - for stdin");
+    const misplacedFlag = folder === undefined ? chartFlags.find(({ name }) => parsedFlags.list(name).length > 0) : undefined;
+    if (misplacedFlag !== undefined) throw new UsageError(`--${misplacedFlag.name} is for a chart: pass --helm CHART`);
+    const kubeVersion = parsedFlags.getString("kube-version");
+    const apiVersions = parsedFlags.list("api-versions").flatMap((list) => list.split(","));
+    const capabilities = { ...(kubeVersion !== undefined && { kubeVersion }), ...(apiVersions.length > 0 && { apiVersions }) };
+    return {
+      inputs,
+      recursive: parsedFlags.getBoolean("recursive"),
+      ...(Object.keys(capabilities).length > 0 && { capabilities }),
+      kustomize,
+      chart: folder === undefined ? undefined : readChartFlags(folder, parsedFlags),
+      ...(helmfile !== undefined && { helmfile }),
+      ...fetchFlags.read(parsedFlags),
+    };
+  },
+};
+
+function readChartFlags(chart: string, parsedFlags: ParsedFlags): ChartFlags {
+  const repository = parsedFlags.getString("repo")?.replace(/\/$/, "");
+  const downloadFlags = listPassedDownloadFlags(parsedFlags);
+  return {
+    folder: repository === undefined ? chart : `${repository}/${chart}`,
+    options: readReleaseOptions(parsedFlags),
+    values: parsedFlags.list("values"),
+    ...(downloadFlags.length > 0 && { downloadFlags }),
+    release: parsedFlags.getString("release"),
+    passed: helmSetFlags.flatMap(({ name }) => parsedFlags.list(name).map((value) => `--${name}=${value}`)),
+    version: parsedFlags.getString("chart-version"),
+    allowsPrerelease: parsedFlags.getBoolean("devel") || undefined,
+    // As in Helm, `--reset-values` overrides `--reuse-values`, which overrides `--reset-then-reuse-values`.
+    valuesPolicy: (["reset", "reuse", "reset-then-reuse"] as const).find((policy) => parsedFlags.getBoolean(`${policy}-values`)),
+  };
+}
+
+/** The flags that select where live objects and schemas come from. */
+export const clusterFlags: FlagGroup<ClusterOptions> = {
+  flags: [
+    { name: "namespace", short: "n", value: "NAME", completion: "namespaces", description: "the namespace of objects that name none" },
+    { name: "context", value: "NAME", completion: "contexts", description: "the kubeconfig context (default: the current one)" },
+    ...putInSection("cluster", [
+      { name: "use-file-context", description: "allow the contexts that .field-ownership.yaml names" },
+      { name: "kubeconfig", value: "FILE", description: "the kubeconfig file" },
+      { name: "as", value: "USER", description: "the user or service account to impersonate" },
+      { name: "as-group", value: "GROUP", description: "a group to impersonate (repeatable)" },
+      { name: "as-uid", value: "UID", description: "the UID to impersonate" },
+      { name: "request-timeout", value: "TIME", description: "how long to wait for one response; 0 for no limit (default: 30s)" },
+      { name: "live", value: "PATH", description: "use saved live objects (kubectl get -o yaml --show-managed-fields), not a cluster" },
+      { name: "crds", value: "PATH", description: "CRDs of kinds that the cluster does not have (repeatable)" },
+    ]),
+  ],
+  read: (parsedFlags) => ({
+    live: parsedFlags.getString("live"),
+    crds: parsedFlags.list("crds"),
+    context: parsedFlags.getString("context"),
+    allowsProjectConfigContext: parsedFlags.getBoolean("use-file-context"),
+    namespace: parsedFlags.getString("namespace"),
+    kubeconfig: parsedFlags.getString("kubeconfig"),
+    requestTimeoutMs: parsedFlags
+      .list("request-timeout")
+      .map((text) => parseTimeout(text, "--request-timeout"))
+      .at(-1),
+    ...readImpersonation(parsedFlags),
+  }),
+};
+
+function readImpersonation(parsedFlags: ParsedFlags): Pick<ClusterOptions, "impersonation"> {
+  const unsendableFlag = ["as", "as-group", "as-uid"].find((name) => parsedFlags.list(name).some((value) => /[^ -~]/.test(value)));
+  if (unsendableFlag !== undefined) throw new UsageError(`--${unsendableFlag} takes printable ASCII characters only`);
+  const [user = "", uid = "", groups] = [parsedFlags.getString("as"), parsedFlags.getString("as-uid"), parsedFlags.list("as-group")];
+  return user === "" && uid === "" && groups.length === 0 ? {} : { impersonation: { user, uid, groups } };
+}
+
+/** The label selector of the commands that select live objects. */
+export const selectorFlags: FlagGroup<{ readonly selector: string | undefined }> = {
+  flags: [{ name: "selector", short: "l", value: "SELECTOR", description: "only the objects with these labels, such as app=web,tier!=db" }],
+  read: (parsedFlags) => ({ selector: parsedFlags.getString("selector") }),
+};
+
+/** The flags for the request's field manager and whether it forces conflicts. */
+export const managerFlags: FlagGroup<Pick<CheckOptions, "fieldManager" | "forceConflicts">> = {
+  flags: putInSection("apply", [
+    { name: "field-manager", value: "NAME", description: "the field manager of the request (default: detected)" },
+    { name: "force-conflicts", description: "the apply uses --force-conflicts" },
+  ]),
+  read: (parsedFlags) => ({
+    fieldManager: parsedFlags.getString("field-manager"),
+    forceConflicts: parsedFlags.getBoolean("force-conflicts"),
+  }),
+};
+
+/** The flags for the apply method (server-side, client-side or Helm 3) and for Helm upgrades. */
+export const applyMethodFlags: FlagGroup<Pick<CheckOptions, "applyWith" | "released" | "readRelease" | "upgradeFlags">> = {
+  flags: [
+    { name: "server-side", section: "apply", description: "the apply uses --server-side" },
+    {
+      name: "apply-with",
+      value: "METHOD",
+      section: "apply",
+      completion: applyMethods,
+      description: `${applyMethods.join(", ")} (default: detected)`,
+    },
+    ...putInSection("helm", [
+      { name: "released", value: "FILE", description: "the manifest of the last Helm release (helm get manifest)" },
+      { name: "read-release", description: "read that manifest, and reused values, from Helm's release Secret" },
+      { name: "take-ownership", description: "the Helm upgrade uses --take-ownership" },
+      { name: "create-namespace", description: "the Helm upgrade uses --create-namespace" },
+    ]),
+  ],
+  read(parsedFlags) {
+    const releaseManifestFile = parsedFlags.getString("released");
+    const readRelease = parsedFlags.getBoolean("read-release");
+    if (readRelease && parsedFlags.getString("live") !== undefined)
+      throw new UsageError("--read-release asks the cluster, --live compares with saved objects: give --released FILE with it");
+    const explicitMethod = parsedFlags.getChoice("apply-with", applyMethods);
+    const serverSide = parsedFlags.getString("server-side") === undefined ? undefined : parsedFlags.getBoolean("server-side");
+    if (explicitMethod !== undefined && serverSide !== undefined && serverSide !== (explicitMethod === "server-side"))
+      throw new UsageError(`--server-side=${serverSide} contradicts --apply-with ${explicitMethod}: use one of them`);
+    const hasRelease = releaseManifestFile !== undefined || readRelease;
+    // For a Helm release, `--server-side=false` means the Helm 3 method: Helm 4 has the same flag, and then patches as Helm 3 does.
+    const clientSideMethod = hasRelease || parsedFlags.getString("helm") !== undefined ? "helm3" : "client-side";
+    const impliedMethod = serverSide ? "server-side" : serverSide === false ? clientSideMethod : undefined;
+    const passed = parsedFlags.getString("helm") === undefined ? [] : listRefusableFlags(parsedFlags);
+    const upgradeFlags = {
+      ...(passed.length > 0 && { passed }),
+      ...(parsedFlags.getBoolean("take-ownership") && { takeOwnership: true }),
+      ...(parsedFlags.getBoolean("create-namespace") && { createNamespace: true }),
+    };
+    return {
+      applyWith: explicitMethod ?? impliedMethod,
+      released: releaseManifestFile,
+      readRelease,
+      ...(Object.keys(upgradeFlags).length > 0 && { upgradeFlags }),
+    };
+  },
+};
+
+const colorModes = ["auto", "always", "never"] as const;
+
+export const colorFlags: FlagGroup<Pick<CheckOptions, "color">> = {
+  flags: [
+    { name: "color", value: "WHEN", section: "report", completion: colorModes, description: `${colorModes.join(", ")} (default: auto)` },
+  ],
+  read: (parsedFlags) => ({ color: parsedFlags.getChoice("color", colorModes) ?? "auto" }),
+};
+
+export const strictFlags: FlagGroup<Pick<CheckOptions, "strict">> = {
+  flags: [{ name: "strict", section: "ci", description: "also fail if an object could not be checked" }],
+  read: (parsedFlags) => ({ strict: parsedFlags.getBoolean("strict") }),
+};
+
+/** `-o` with a command's formats. The first is the default. */
+export function createOutputFlags<Format extends string>(...formats: [Format, ...Format[]]): FlagGroup<{ readonly output: Format }> {
+  return {
+    flags: [
+      { name: "output", short: "o", value: "FORMAT", completion: formats, description: `${formats.join(", ")} (default: ${formats[0]})` },
+    ],
+    read: (parsedFlags) => ({ output: parsedFlags.getChoice("output", formats) ?? formats[0] }),
+  };
+}
+
+const msPerUnit: Readonly<Record<string, number>> = { ms: 1, s: 1_000, m: 60_000, h: 3_600_000 };
+/** The timeout used for "no timeout", and the upper limit: 24 hours. Node's timers overflow after 24 days. */
+const maxTimeoutMs = 24 * 3_600_000;
+
+/** Reads a timeout as kubectl does: seconds, or a duration such as `1m30s`. Zero means none. */
+function parseTimeout(text: string, flag: string): number {
+  const duration = /^\d+$/.test(text) ? `${text}s` : text;
+  const segments = [...duration.matchAll(/(\d{1,12}(?:\.\d{1,9})?)(ms|s|m|h)/g)];
+  if (segments.map(([segment]) => segment).join("") !== duration)
+    throw new UsageError(`invalid value "${text}" for ${flag}: use a duration such as 30s or 2m`);
+  const totalMs = segments.reduce((sum, [, amount, unit = ""]) => sum + Number(amount) * (msPerUnit[unit] ?? 0), 0);
+  return totalMs === 0 ? maxTimeoutMs : Math.min(Math.ceil(totalMs), maxTimeoutMs);
+}

@@ -1,0 +1,106 @@
+/** How a command declares its flags and reads their values. */
+
+import type { CliEnvironment } from "../model.ts";
+
+export type HelpSection = "apply" | "report" | "ci" | "cluster" | "helm" | "download";
+
+/** What shell completion offers for a value: these words, or the names of such things. `objects` are TYPE/NAME and TYPE NAME. */
+export type CompletionSource = readonly string[] | "files" | "folders" | "contexts" | "namespaces" | "types" | "objects";
+
+export interface CliFlag {
+  /** The long name without dashes. */
+  readonly name: string;
+  readonly short?: string;
+  /** The value's placeholder in the help text. A flag without one is a boolean. */
+  readonly value?: string;
+  /** The value may be omitted, so it is only accepted as `--name=VALUE`. An omitted value reads as "". */
+  readonly isValueOptional?: boolean;
+  /** An optional value may also be the next argument, unless that is a flag. */
+  readonly takesNextArgument?: boolean;
+  /** Empty for a flag that the help leaves out. */
+  readonly description: string;
+  /** The heading in the help. A flag without one is listed first, among the common flags. */
+  readonly section?: HelpSection;
+  /** The default follows from the placeholder: files for PATH and FILE, folders for FOLDER, and otherwise nothing. */
+  readonly completion?: CompletionSource;
+}
+
+/** Whether the help and shell completion offer the flag. */
+export function isListed({ description }: CliFlag): boolean {
+  return description !== "";
+}
+
+export function putInSection(section: HelpSection, flags: readonly CliFlag[]): readonly CliFlag[] {
+  return flags.map((flag) => ({ ...flag, section }));
+}
+
+/** Flags that several commands share, and the options that they stand for. */
+export interface FlagGroup<Options> {
+  readonly flags: readonly CliFlag[];
+  /** Converts the parsed flags to options. Throws a `UsageError` for values that contradict each other. */
+  read(parsedFlags: ParsedFlags): Options;
+}
+
+/** An invalid command line. It is printed with a pointer to the help, and the exit code is 2. */
+export class UsageError extends Error {}
+
+/** The flags and positional arguments of one command line. As in kubectl, a flag that is not a list keeps its last value. */
+export class ParsedFlags {
+  readonly positionals: readonly string[];
+  readonly #values: ReadonlyMap<string, readonly string[]>;
+
+  constructor(positionals: readonly string[], values: ReadonlyMap<string, readonly string[]>) {
+    this.positionals = positionals;
+    this.#values = values;
+  }
+
+  list(name: string): readonly string[] {
+    return this.#values.get(name) ?? [];
+  }
+
+  getString(name: string): string | undefined {
+    return this.list(name).at(-1);
+  }
+
+  getBoolean(name: string): boolean {
+    return this.getString(name) === "true";
+  }
+
+  getChoice<Choice extends string>(name: string, choices: readonly Choice[]): Choice | undefined {
+    const value = this.getString(name);
+    return value === undefined ? undefined : requireChoice(`--${name}`, value, choices);
+  }
+}
+
+export function requireChoice<Choice extends string>(flag: string, value: string, choices: readonly Choice[]): Choice {
+  const choice = choices.find((candidate) => candidate === value);
+  if (choice !== undefined) return choice;
+  throw new UsageError(`invalid value "${value}" for ${flag}: ${choices.join(choices.length === 2 ? " or " : ", ")}`);
+}
+
+type CombinedOptions<Groups> = Groups extends readonly [FlagGroup<infer First>, ...infer Rest] ? First & CombinedOptions<Rest> : unknown;
+
+/** One group with the flags and options of all the given ones. */
+export function combineFlags<Groups extends readonly FlagGroup<object>[]>(...groups: Groups): FlagGroup<CombinedOptions<Groups>> {
+  return {
+    flags: groups.flatMap(({ flags }) => flags),
+    read: (parsedFlags) => Object.assign({}, ...groups.map((group) => group.read(parsedFlags))),
+  };
+}
+
+/** A subcommand. To add one, export it from a file in `commands/` and list it in `commands/index.ts`. */
+export interface CliCommand<Options = unknown> extends FlagGroup<Options> {
+  readonly name: string;
+  /** One line for the list of commands. */
+  readonly summary: string;
+  /** What follows the command's name in the usage line. */
+  readonly usage: string;
+  /** What shell completion offers for positional arguments. The default is files if the command has `-f`, and otherwise nothing. */
+  readonly completion?: CompletionSource;
+  /** Usage examples: each key describes a task, and its value is the arguments after the command's name. */
+  readonly examples: Readonly<Record<string, string>>;
+  /** Printed below the flags, for example the exit codes. */
+  readonly notes?: string;
+  /** Resolves to the exit code. */
+  run(options: Options, environment: CliEnvironment): Promise<number>;
+}

@@ -1,0 +1,115 @@
+/** Opens the revision of `--base` or `--changed-since`, and reads there what the command line names. */
+
+import path from "node:path";
+import {
+  confineReads,
+  createIgnoreLookup,
+  findRepositoryRoot,
+  isWithin,
+  listSubmodules,
+  openRevision,
+  pathExistsSync,
+  toMountPath,
+  toWorkingTreePath,
+} from "../../io/files/public.ts";
+import type { BaseOfChange } from "../../unit/types/public.ts";
+import type { CheckOptions } from "../flags/arguments.ts";
+import type { CliEnvironment } from "../model.ts";
+import { splitAtCommas } from "./inputs.ts";
+import { findMergeTarget } from "./mergeCommit.ts";
+import { readCheckInputs } from "./subject.ts";
+
+interface OpenBase extends BaseOfChange {
+  /** The revision as messages name it. */
+  readonly name: string;
+  /** Whether a file that was found in a folder was unreadable for the same reason in the base. */
+  hadProblem(problem: string): boolean;
+  /** Whether `-f` names the file, or a folder in which it is or was found. */
+  isInScope(file: string): boolean;
+  close(): void;
+}
+
+/** A revision includes its submodules, so these count as part of the repository that has them. */
+export async function mergeSubmoduleRoots(roots: readonly string[], cwd: string): Promise<readonly string[]> {
+  for (const root of roots.length > 1 ? [findRepositoryRoot(cwd) ?? cwd, ...roots] : []) {
+    const { repositories } = await listSubmodules(root);
+    if (roots.every((other) => repositories.has(other))) return [root];
+  }
+  return roots;
+}
+
+/** Undefined if neither flag is given. Reads are confined to the repository's content until the caller closes the base. */
+export async function openBase(
+  options: CheckOptions,
+  repositoryRoots: readonly string[],
+  environment: CliEnvironment,
+): Promise<OpenBase | { readonly problem: string } | undefined> {
+  const ref = options.base ?? options.changedSince;
+  if (ref === undefined) return undefined;
+  const fail = (problem: string) => ({ problem: `${options.base === undefined ? "--changed-since" : "--base"}: ${problem}` });
+  const [root, ...otherRoots] = repositoryRoots;
+  if (root === undefined || otherRoots.length > 0) return fail("the inputs must be files of one Git repository");
+  const env = { ...process.env, ...environment.variables };
+  const mergeTarget = await findMergeTarget(root, ref, env);
+  const revision = await openRevision(root, mergeTarget ?? ref, { roots: [root], env, isMergeBase: true });
+  if ("problem" in revision) return fail(revision.problem);
+  if (options.base !== undefined && !revision.isComplete) {
+    revision.close();
+    return fail(`this partial clone lacks the files of ${ref}. Clone without a filter, or fetch them with "git diff ${revision.commit}"`);
+  }
+
+  const { cwd } = environment;
+  const toBasePath = (name: string): string => (name === "-" ? name : toMountPath(revision, path.resolve(cwd, name)));
+  const toBasePaths = (names: readonly string[]): readonly string[] => names.flatMap((name) => splitAtCommas(name, cwd)).map(toBasePath);
+  const { inputs, kustomize, helmfile, chart } = options;
+  const baseOptions: CheckOptions = {
+    ...options,
+    inputs: toBasePaths(inputs),
+    kustomize: kustomize && toBasePath(kustomize),
+    ...(helmfile !== undefined && { helmfile: toBasePath(helmfile) }),
+    chart: chart && {
+      ...chart,
+      folder: pathExistsSync(path.resolve(cwd, chart.folder)) ? toBasePath(chart.folder) : chart.folder,
+      values: listExistingValues(toBasePaths(chart.values)),
+    },
+  };
+  // What cannot be read in the base is new, or was a problem then.
+  const subject = await readCheckInputs(baseOptions, { ...environment, cwd: toBasePath(cwd) });
+  const isNewChart = baseOptions.chart?.folder !== chart?.folder && !pathExistsSync(baseOptions.chart?.folder ?? "");
+  // The base's messages have absolute paths. A path that the user typed must be readable in any case.
+  const isAboutArgument = (problem: string): boolean => baseOptions.inputs.some((name) => problem.includes(` ${name}: `));
+  const formerProblems = new Set(
+    subject.problems.flatMap((problem) => {
+      const [, file = ""] = /^cannot read (.*): /s.exec(problem) ?? [];
+      const headFile = toWorkingTreePath(revision, file);
+      if (headFile === file || baseOptions.inputs.length === 0 || isAboutArgument(problem)) return [];
+      return [headFile, path.relative(cwd, headFile)].map((name) => problem.replace(file, () => name));
+    }),
+  );
+  const namedPaths = baseOptions.inputs.flatMap((name) => (name === "-" ? [] : toWorkingTreePath(revision, name)));
+  const endConfinement = confineReads(revision, createIgnoreLookup({ roots: [revision.root], env }, revision));
+  return {
+    revision,
+    name: mergeTarget === undefined ? ref : `${mergeTarget.slice(0, 12)} (the target of this merge)`,
+    hadProblem: (problem) => formerProblems.has(problem),
+    isInScope: (file) =>
+      namedPaths.some((named) => (options.recursive ? isWithin(file, named) : [file, path.dirname(file)].includes(named))),
+    inputs: isNewChart ? [] : subject.inputs,
+    only: isNewChart ? undefined : subject.unit,
+    isSimulated: options.base !== undefined,
+    keepsUnaffected: options.changedSince === undefined,
+    close() {
+      endConfinement();
+      revision.close();
+    },
+  };
+}
+
+/** A values file that the change adds was not passed to the base's release. */
+function listExistingValues(files: readonly string[]): readonly string[] {
+  return files.filter((file) => file === "-" || pathExistsSync(file));
+}
+
+export function describeSimulation(ref: string): string {
+  return `Compared with ${ref}, not with a cluster: other managers' fields were not seen`;
+}

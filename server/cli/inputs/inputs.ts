@@ -1,0 +1,202 @@
+/**
+ * Reads the inputs of `-f`, `--live` and `--crds` as kubectl does: folders in name order, UTF-8 with or without a BOM. An
+ * explicit path may be a pipe, such as `<(…)`; files found in a folder must be regular files.
+ */
+
+import { constants, openSync, readSync } from "node:fs";
+import { Socket } from "node:net";
+import path from "node:path";
+import { isLockedByGitCrypt } from "../../../shared/manifest/gitCrypt.ts";
+import { mapConcurrently } from "../../io/async/public.ts";
+import {
+  type CrdWithFile,
+  decodeText,
+  getErrorCode,
+  isInputName,
+  joinName,
+  listFolder,
+  manifestExtensions,
+  parseCrds,
+  pathExistsSync,
+  readRegularFile,
+  readStream,
+  readTextWithoutWaiting,
+  statPath,
+} from "../../io/files/public.ts";
+import type { InputFileText } from "../../unit/types/public.ts";
+
+export interface InputReadResult {
+  readonly inputs: readonly InputFileText[];
+  /** One message for each input that could not be read. */
+  readonly problems: readonly string[];
+}
+
+/** The size limit of one input: larger than any manifest and most cluster dumps, yet small enough to hold in memory. */
+const maxMegabytes = 100;
+export const maxInputBytes: number = maxMegabytes * 1024 * 1024;
+/** The number of concurrent reads, which are I/O-bound. */
+const maxConcurrentReads = 16;
+
+export interface InputReadOptions {
+  readonly cwd: string;
+  readonly recursive?: boolean;
+  /** Set if the inputs are the files to check. Sources of other tools are then listed too, and this is called for each `vendor` folder, which is not. */
+  readonly onVendorFolder?: (name: string) => void;
+  readonly stdin: () => Promise<Uint8Array>;
+}
+
+type InputLocation = Omit<InputFileText, "text">;
+/** A file that was found in a folder has its text already, unless reading it takes time or fails. */
+type ListedFile = InputLocation & { readonly text?: string | undefined };
+type ListedInput = ListedFile | { readonly problem: string };
+
+/** Reads every name: a file, a folder, or `-` for stdin. A file named twice is read once. */
+export async function readInputs(pathArguments: readonly string[], readOptions: InputReadOptions): Promise<InputReadResult> {
+  const listedFiles: ListedInput[] = [];
+  const seenPaths = new Set<string | undefined>();
+  for (const name of pathArguments.flatMap((argument) => splitAtCommas(argument, readOptions.cwd))) {
+    for (const listedFile of await listInputFiles(name, readOptions)) {
+      if (!("problem" in listedFile)) {
+        if (seenPaths.has(listedFile.path)) continue;
+        seenPaths.add(listedFile.path);
+      }
+      listedFiles.push(listedFile);
+    }
+  }
+
+  const inputs: InputFileText[] = [];
+  const problems: string[] = [];
+  const unreadFiles = listedFiles.filter((listed): listed is ListedFile => !("problem" in listed || hasText(listed)));
+  const resultsByFile = new Map<ListedInput, ListedInput>();
+  const read = async (listed: InputLocation) => ({ listed, result: await readInput(listed, readOptions) });
+  for await (const { listed, result } of mapConcurrently(unreadFiles, maxConcurrentReads, read)) resultsByFile.set(listed, result);
+  for (const listed of listedFiles) {
+    const result = resultsByFile.get(listed) ?? listed;
+    if ("problem" in result) problems.push(result.problem);
+    else if (hasText(result)) inputs.push(result);
+  }
+  return { inputs, problems };
+}
+
+function hasText(file: ListedFile): file is InputFileText {
+  return file.text !== undefined;
+}
+
+/** Splits `a.yaml,b.yaml` into two paths, as kubectl and Helm do, unless a file with that exact name exists. */
+export function splitAtCommas(name: string, cwd: string): readonly string[] {
+  return name.includes(",") && !pathExistsSync(path.resolve(cwd, name)) ? name.split(",").filter(Boolean) : [name];
+}
+
+export interface CrdReadResult {
+  readonly definitions: readonly CrdWithFile[];
+  /** One message for each input that is unreadable or contains no CRD. */
+  readonly problems: readonly string[];
+}
+
+/** Reads the CRDs in these files and folders. */
+export async function readCrdFiles(pathArguments: readonly string[], readOptions: InputReadOptions): Promise<CrdReadResult> {
+  const definitions: CrdWithFile[] = [];
+  const problems: string[] = [];
+  for (const name of pathArguments) {
+    const { inputs, problems: readProblems } = await readInputs([name], readOptions);
+    const parsedFiles = inputs.map((input) => ({ ...parseCrds(input.text, undefined), file: input.name }));
+    const parseProblems = parsedFiles.flatMap(({ file, problem }) =>
+      problem === undefined ? [] : [describePartlyUnreadable(file, problem)],
+    );
+    const inputCrds = parsedFiles.flatMap((parsedFile) => parsedFile.definitions);
+    const inputProblems = [...readProblems, ...parseProblems];
+    if (inputCrds.length + inputProblems.length === 0)
+      inputProblems.push(`no CustomResourceDefinition (apiextensions.k8s.io/v1) in ${name}`);
+    definitions.push(...inputCrds);
+    problems.push(...inputProblems);
+  }
+  return { definitions, problems };
+}
+
+async function readInput(inputLocation: InputLocation, { stdin }: InputReadOptions): Promise<InputFileText | { readonly problem: string }> {
+  const { name, path: file, isNamed = false } = inputLocation;
+  try {
+    const bytes = file === undefined ? await stdin() : await readFile(file, isNamed);
+    const text = decodeText(bytes, { fatal: true });
+    // Empty stdin usually means that the upstream command failed, so it must not pass the check.
+    if (file === undefined && text.trim() === "")
+      return { problem: describeUnreadable(name, "it is empty; did the previous command fail?") };
+    // UTF-16 without a BOM decodes as UTF-8 full of NUL characters, which is not YAML.
+    return text.includes("\0") && !isLockedByGitCrypt(text)
+      ? { problem: describeUnreadable(name, notUtf8Message) }
+      : { ...inputLocation, text };
+  } catch (error) {
+    return { problem: describeUnreadable(name, describeReadError(error)) };
+  }
+}
+
+async function readFile(file: string, isNamed: boolean): Promise<Uint8Array> {
+  if (!isNamed || !(await statPath(file)).isFIFO()) return readRegularFile(file, maxInputBytes);
+  const fd = openSync(file, constants.O_RDONLY | constants.O_NONBLOCK);
+  const firstChunk = Buffer.alloc(4096);
+  const bytesRead = readWithoutBlocking(fd, firstChunk);
+  // The pipe has no writer, so waiting would block forever.
+  if (bytesRead === 0) return firstChunk.subarray(0, 0);
+  const remainingBytes = await readStream(new Socket({ fd, readable: true, writable: false }), maxInputBytes);
+  return Buffer.concat([firstChunk.subarray(0, bytesRead ?? 0), remainingBytes]);
+}
+
+/** Reads from a pipe without blocking. Returns the byte count, or undefined if no data is available yet. */
+function readWithoutBlocking(fd: number, buffer: Buffer): number | undefined {
+  try {
+    return readSync(fd, buffer);
+  } catch (error) {
+    if (getErrorCode(error) === "EAGAIN") return undefined;
+    throw error;
+  }
+}
+
+async function listInputFiles(name: string, { cwd, recursive, onVendorFolder }: InputReadOptions): Promise<readonly ListedInput[]> {
+  if (name === "-") return [{ name: "<stdin>", path: undefined, isNamed: true }];
+  const absolutePath = path.resolve(cwd, name);
+  try {
+    if (!(await statPath(absolutePath)).isDirectory()) return [{ name, path: absolutePath, isNamed: true }];
+    const files: ListedFile[] = [];
+    const folders = [{ name, path: absolutePath }];
+    // Like kubectl, does not follow symlinks to folders.
+    for (const folder of folders) {
+      const isInNamedFolder = folder.path === absolutePath;
+      for (const entry of await listFolder(folder.path)) {
+        // Only the name that the user typed can need normalizing.
+        const entryName = isInNamedFolder ? path.join(name, entry.name) : folder.name + path.sep + entry.name;
+        const entryPath = joinName(folder.path, entry.name);
+        if (!entry.isDirectory()) {
+          if (!isInputName(entry.name, folder.path, onVendorFolder !== undefined)) continue;
+          const text = entry.isFile() ? readTextWithoutWaiting(entryPath, true) : undefined;
+          files.push({ name: entryName, path: entryPath, isNamed: false, isInNamedFolder, text });
+        } else if (recursive && entry.name === "vendor" && onVendorFolder !== undefined) onVendorFolder(entryName);
+        else if (recursive && entry.name !== ".git") folders.push({ name: entryName, path: entryPath });
+      }
+    }
+    if (files.length > 0) return files.sort((a, b) => (a.name < b.name ? -1 : 1));
+    const hint = recursive ? "" : "; add -R to include subfolders";
+    return [{ problem: describeUnreadable(name, `no ${manifestExtensions.join(", ")} file in this folder${hint}`) }];
+  } catch (error) {
+    return [{ problem: describeUnreadable(name, describeReadError(error)) }];
+  }
+}
+
+export const noSuchFileMessage = "no such file or folder";
+const notUtf8Message = "not UTF-8 text";
+const messagesByErrorCode: Readonly<Record<string, string>> = {
+  ENOENT: noSuchFileMessage,
+  ENOTFILE: "not a regular file",
+  EACCES: "permission denied",
+  EPERM: "permission denied",
+  EFBIG: `larger than ${maxMegabytes} MB`,
+  ETIMEDOUT: "the disk does not answer",
+  ERR_ENCODING_INVALID_ENCODED_DATA: notUtf8Message,
+};
+
+function describeReadError(error: unknown): string {
+  return messagesByErrorCode[getErrorCode(error)] ?? (error instanceof Error ? error.message : String(error));
+}
+
+export const describeUnreadable = (name: string, reason: string): string => `cannot read ${name}: ${reason}`;
+
+export const describePartlyUnreadable = (name: string, reason: string): string => `cannot read all of ${name}: ${reason}`;

@@ -1,0 +1,274 @@
+/** Turns the input flags into plans. Every command that takes `-f`, `-k` or `--helm` starts here. */
+
+import path from "node:path";
+import { splitDocuments } from "../../../shared/manifest/documents.ts";
+import { parseDocument } from "../../../shared/manifest/parseDocument.ts";
+import { formatCount } from "../../../shared/ownership/words.ts";
+import { buildFails } from "../../checks/rules/public.ts";
+import { openOwnershipService } from "../../commit/planner/public.ts";
+import { isInShard } from "../../commit/selection/shards.ts";
+import { createUnknownCluster } from "../../commit/simulation/unknownCluster.ts";
+import { allowsBlocking, getDisplayName, listCrdsLazily, rememberDiskReads } from "../../io/files/public.ts";
+import { getSourceCacheFolder } from "../../io/remoteSources/public.ts";
+import { describeOnlyRelease, getRepositoryRelativeName } from "../../repository/deployers/public.ts";
+import { countActions, listFindings, listSentObjects, splitPreexisting } from "../../unit/plan/public.ts";
+import type { ChangedFile, InputFileText, Plan, PlanFinding, PlanOptions } from "../../unit/types/public.ts";
+import type { CheckOptions } from "../flags/arguments.ts";
+import type { CliEnvironment, PlanRun } from "../model.ts";
+import { listStderrNotes } from "../reports/notes.ts";
+import { isSavedCluster, parseSavedCluster } from "../saved/format.ts";
+import { createMaskedSecretFilter, createReplayCluster } from "../saved/replay.ts";
+import { printLine } from "../terminal/printable.ts";
+import { createProgressLine } from "../terminal/progress.ts";
+import { describeSimulation, mergeSubmoduleRoots, openBase } from "./baseInputs.ts";
+import { correctGuessedRelease, findOtherOnlyRelease, hintIfReleaseNotInCluster } from "./chart.ts";
+import { describePartlyUnreadable, describeUnreadable, type InputReadResult, readCrdFiles, readInputs } from "./inputs.ts";
+import { listLinkedRootProblems, planRefusedInputs, screenInputs } from "./refusedInputs.ts";
+import { readCheckInputs } from "./subject.ts";
+import { findRepositoryRoots, toSavedLiveFilesOptions, toWorkspaceOptions } from "./workspaceOptions.ts";
+
+export interface PlanRequest extends PlanOptions {
+  /** Plans all objects of a unit even where only one of its manifests is named. */
+  readonly whole?: boolean;
+  /** The plans are printed as a report: what the user has accepted is out of scope, and a named unit that does not render has a plan too. */
+  readonly isForReport?: boolean;
+  /** Takes the notes on the finished run, which otherwise go to stderr at once. */
+  readonly onNote?: (line: string) => void;
+  /** Called with each plan as it arrives. The returned plan is stored instead, so that large parts can be dropped early. */
+  readonly transformPlan?: (plan: Plan, getFileName: PlanRun["getFileName"]) => Plan;
+}
+
+const [largeRunFileCount, largeRunLength] = [2_000, 8_000_000];
+
+/** Plans the inputs, and prints on stderr how they are applied and what was not checked. Undefined where they cannot be read. */
+export async function planInputs(
+  options: CheckOptions,
+  environment: CliEnvironment,
+  request: PlanRequest = {},
+): Promise<PlanRun | undefined> {
+  // The memo is process-wide, so it needs a process that does nothing else. Downloads change the cache folder during the plan.
+  const cacheFolder = getSourceCacheFolder({ ...process.env, ...environment.variables });
+  const forgetDiskReads = allowsBlocking() ? rememberDiskReads(cacheFolder) : undefined;
+  return planAgainstLiveSource(options, environment, request).finally(forgetDiskReads);
+}
+
+/** Chooses what stands for the cluster: the base, saved objects, a saved cluster or the real one. */
+async function planAgainstLiveSource(
+  options: CheckOptions,
+  environment: CliEnvironment,
+  request: PlanRequest,
+): Promise<PlanRun | undefined> {
+  const { base } = options;
+  if (base !== undefined)
+    return planWithSavedLiveFiles(
+      { inputs: [], problems: [] },
+      { ...options, allowsProjectConfigContext: true, readRelease: false },
+      { ...environment, cluster: async () => createUnknownCluster(base) },
+      { ...request, readReleases: { onRead: () => undefined, onProblem: () => undefined } },
+    );
+  const savedLiveFiles = await readInputs(options.live === undefined ? [] : [options.live], {
+    ...environment,
+    recursive: options.recursive,
+  });
+  const savedClusterFile = savedLiveFiles.inputs.find(({ text }) => isSavedCluster(text));
+  if (savedClusterFile === undefined) return planWithSavedLiveFiles(savedLiveFiles, options, environment, request);
+  const savedCluster =
+    savedLiveFiles.inputs.length === 1
+      ? parseSavedCluster(savedClusterFile.text)
+      : { problem: "save wrote it, so give it to --live by itself" };
+  if ("problem" in savedCluster)
+    return void printLine(environment.stderr, `error: ${describeUnreadable(savedClusterFile.name, savedCluster.problem)}`);
+  const filterMaskedObjects = createMaskedSecretFilter(savedCluster);
+  const { transformPlan = (plan) => plan } = request;
+  return planWithSavedLiveFiles(
+    { inputs: [], problems: savedLiveFiles.problems },
+    { ...options, live: undefined, allowsProjectConfigContext: true },
+    { ...environment, cluster: async () => createReplayCluster(savedCluster, savedClusterFile.name) },
+    { ...request, transformPlan: (plan, getFileName) => transformPlan(filterMaskedObjects(plan), getFileName) },
+  );
+}
+
+/** Does the work of `planInputs`. `savedLiveFiles` are the files given with `--live`, already read. */
+async function planWithSavedLiveFiles(
+  savedLiveFiles: InputReadResult,
+  options: CheckOptions,
+  environment: CliEnvironment,
+  request: PlanRequest,
+): Promise<PlanRun | undefined> {
+  const { cwd } = environment;
+  const progress = createProgressLine(environment);
+  const printNote = (line: string): void => {
+    progress.clear();
+    printLine(environment.stderr, line);
+  };
+  const readOptions = { ...environment, recursive: options.recursive };
+  const subject = await readCheckInputs(options, environment);
+  const crds = await readCrdFiles(options.crds, readOptions);
+  const releaseManifests = await readInputs(options.released === undefined ? [] : [options.released], readOptions);
+  const fatalProblems = [...savedLiveFiles.problems, ...crds.problems, ...releaseManifests.problems];
+  const printErrors = (problems: readonly string[]): undefined => {
+    for (const problem of problems) printNote(`error: ${problem}`);
+  };
+  const { downloadFlags } = options.chart ?? {};
+  if (downloadFlags !== undefined && options.fetch !== undefined)
+    printNote(`warning: --fetch does not use ${downloadFlags.join(", ")}, only the repositories and logins that Helm has stored`);
+  const { unit } = subject;
+  const candidateInputs = subject.inputs.filter(({ text }) => subject.inputs.length === 1 || !isSavedCluster(text));
+  if (fatalProblems.length > 0 || (candidateInputs.length === 0 && unit === undefined))
+    return printErrors([...subject.problems, ...fatalProblems]);
+
+  const inputRoots = findRepositoryRoots(
+    unit ? [path.resolve(cwd, unit.declaredAt.file)] : candidateInputs.map((input) => input.path ?? subject.anchor),
+    cwd,
+  );
+  const repositoryRoots = (options.base ?? options.changedSince) === undefined ? inputRoots : await mergeSubmoduleRoots(inputRoots, cwd);
+  const base = await openBase(options, repositoryRoots, environment);
+  if (base !== undefined && "problem" in base) return printErrors([...subject.problems, base.problem]);
+  const { inputs, refused, ...screened } = await screenInputs(candidateInputs);
+  // The inputs of -k are the files that its build reads, and that reports them itself.
+  const refusalProblems = [
+    ...(base === undefined ? [] : await listLinkedRootProblems(base.revision, environment)),
+    ...(options.kustomize === undefined ? screened.problems : []),
+    ...(await screenInputs([...savedLiveFiles.inputs, ...releaseManifests.inputs], true)).problems,
+  ];
+  if (refusalProblems.length > 0) {
+    base?.close();
+    return printErrors([...subject.problems, ...refusalProblems]);
+  }
+  const inputProblems = subject.problems.filter((problem) => !base?.hadProblem(problem));
+  printErrors(inputProblems);
+  for (const problem of subject.problems) if (base?.hadProblem(problem)) printNote(`not counted, as in the base: ${problem}`);
+  // Collect the CRDs among the inputs, so that a custom resource applied together with its CRD is checked against that schema.
+  const inputCrds = inputs.flatMap(({ text, name, path = name }) => listCrdsLazily(text, getDisplayName(path, repositoryRoots)));
+  const filesOptions = {
+    ...(await toSavedLiveFilesOptions(options, cwd)),
+    repositoryRoots,
+    definitions: [...crds.definitions, ...inputCrds],
+  };
+  const service = openOwnershipService({
+    ...toWorkspaceOptions(options, filesOptions, environment),
+    released: releaseManifests.inputs.map(({ text }) => text).join("\n---\n"),
+  });
+  const displayNamesByPath = new Map(inputs.map(({ name, path = name }) => [path, name]));
+  const getFileName = (file: string): string =>
+    displayNamesByPath.get(file) ?? (path.isAbsolute(file) ? path.relative(cwd, file) || "." : file);
+
+  const isLargeRun = inputs.length > largeRunFileCount || inputs.reduce((sum, { text }) => sum + text.length, 0) > largeRunLength;
+  if (isLargeRun && options.changedSince === undefined) environment.prepareForLargeRun?.();
+  const applyScope = (plan: Plan): Plan => (request.isForReport ? service.applyScope(plan, options.outOfScope) : plan);
+  const plans: Plan[] = [];
+  const [unaffectedPlans, plansOfOldFindings]: [Plan[], Plan[]] = [[], []];
+  let changedFiles: readonly ChangedFile[] = [];
+  const caveat = base?.isSimulated ? { caveat: describeSimulation(base.name) } : {};
+  try {
+    progress.start(inputs.length);
+    const units = await service.findUnits(inputs, {
+      only: unit,
+      whole: request.whole === true,
+      base: base && { ...base, inputs: (await screenInputs(base.inputs)).inputs },
+      shard: options.shard,
+    });
+    if (options.changedSince !== undefined) printNote(`the changes since ${base?.name} affect ${formatCount(units.length, "apply unit")}`);
+    const planOptions = { ...request, ...toClusterRequestOptions(options, printNote), onProgress: progress.show };
+    for await (const plan of service.analyze(units, { ...planOptions, ...(subject.isReleaseGuessed && { states: true }) })) {
+      if (plan.isUnaffected) {
+        unaffectedPlans.push(applyScope(plan));
+        continue;
+      }
+      const isRequestedUnit = plan.unit.id === unit?.id && (options.chart !== undefined || subject.needsRenderToValidate === true);
+      const unreadableReason = isRequestedUnit ? explainUnrenderable(applyScope(plan)) : undefined;
+      if (unreadableReason !== undefined) {
+        printNote(`error: ${describeUnreadable(options.chart?.folder ?? options.kustomize ?? "", unreadableReason)}`);
+        if (!request.isForReport) return undefined;
+        return { plans: [plan], getFileName, repositoryRoots, fileCount: Math.max(1, inputs.length), isComplete: false, ...caveat };
+      }
+      const guessedChart = isRequestedUnit && subject.isReleaseGuessed && options.base === undefined ? options.chart : undefined;
+      const onlyRelease = guessedChart && unit && (await findOtherOnlyRelease(service, unit, plan));
+      if (guessedChart !== undefined && onlyRelease !== undefined) {
+        printNote(`${describeOnlyRelease(onlyRelease)}; for another, pass --release NAME`);
+        const releaseOptions = { ...options, namespace: onlyRelease.namespace, chart: { ...guessedChart, release: onlyRelease.name } };
+        return await planWithSavedLiveFiles(savedLiveFiles, releaseOptions, environment, request);
+      }
+      const correctedChartFlags = guessedChart && correctGuessedRelease(guessedChart, plan);
+      if (correctedChartFlags !== undefined && correctedChartFlags.release === undefined)
+        printNote(
+          "no Helm release owns these objects, so they are checked as applied from helm template; to check helm upgrade, pass --release NAME",
+        );
+      if (correctedChartFlags !== undefined)
+        return await planWithSavedLiveFiles(savedLiveFiles, { ...options, chart: correctedChartFlags }, environment, request);
+      if (isRequestedUnit && subject.isReleaseGuessed && options.base === undefined) hintIfReleaseNotInCluster(plan).forEach(printNote);
+      const [changePlan, oldFindings] = splitPreexisting(applyScope(request.transformPlan?.(plan, getFileName) ?? plan));
+      plans.push(changePlan);
+      if (oldFindings !== undefined) plansOfOldFindings.push(oldFindings);
+    }
+    for (const plan of planRefusedInputs(refused, plans, repositoryRoots, base?.revision))
+      if (isInShard(plan.unit, options.shard) && (!plan.isUnaffected || base?.keepsUnaffected))
+        (plan.isUnaffected ? unaffectedPlans : plans).push(applyScope(plan));
+    if (base !== undefined && request.isForReport) {
+      const { outOfScope: accepted, shard } = options;
+      const allFiles = await service.accountForFiles({ plans, isInScope: base.isInScope, accepted, isShard: shard !== undefined });
+      const isOwn = ({ file, isCountedInPlan }: ChangedFile): boolean =>
+        isCountedInPlan === true || isInShard({ id: getRepositoryRelativeName(file, repositoryRoots) }, shard);
+      changedFiles = allFiles.filter(isOwn);
+    }
+  } finally {
+    progress.clear();
+    service.dispose();
+    base?.close();
+  }
+  const savedFileErrors = listSavedLiveParseErrors(plans, savedLiveFiles.inputs);
+  const objectFiles = plans.flatMap(({ objects }) => objects.map(({ file }) => file));
+  const fileCount = new Set([...displayNamesByPath.keys(), ...objectFiles]).size;
+  const planRun = {
+    plans,
+    getFileName,
+    repositoryRoots,
+    fileCount,
+    hasOnlyAffectedUnits: options.changedSince !== undefined,
+    isComplete: inputProblems.length + savedFileErrors.length === 0,
+    ...(base && { preexisting: [...plansOfOldFindings, ...unaffectedPlans.filter(hasProblems)], changedFiles }),
+    ...caveat,
+  };
+  for (const line of [...savedFileErrors, ...listStderrNotes(planRun, options.live)]) (request.onNote ?? printNote)(line);
+  return planRun;
+}
+
+/** Why a named overlay or chart has no objects. Encryption is no fault of the input, so it stays a gap. */
+function explainUnrenderable({ objects, findings, gaps }: Plan): string | undefined {
+  if (objects.length > 0) return undefined;
+  const failure = findings.find(({ code }) => code === buildFails.code);
+  const gap = gaps.find(({ cause }) => cause !== "encrypted" && cause !== "stale");
+  return failure?.detail ?? (gap && [gap.reason, gap.nextStep ?? []].flat().join(". "));
+}
+
+function hasProblems(plan: Plan): boolean {
+  const isProblem = ({ severity }: PlanFinding): boolean => severity === "error" || severity === "warning";
+  return countActions([plan]).notChecked > 0 || listFindings([plan]).some(isProblem);
+}
+
+/** Builds the plan options for `--verify` and `--read-release`, which print a note before each request that they send. */
+function toClusterRequestOptions({ verify, readRelease }: CheckOptions, printNote: (line: string) => void): PlanOptions {
+  return {
+    ...(verify && {
+      onDryRun: ({ object, context, server, as }) => printNote(`dry run: sending ${object} to context ${context} (${server}), as ${as}`),
+    }),
+    ...(readRelease && {
+      readReleases: {
+        onRead: (release, parts) =>
+          printNote(`reading the Secret of Helm's ${release}: only its ${parts} ${parts === "manifest" ? "is" : "are"} used`),
+        onProblem: (problem) => printNote(`warning: ${problem}`),
+      },
+    }),
+  };
+}
+
+/** Reports parse errors in the `--live` files, but only if some object was not found in them: otherwise the errors do not matter. */
+function listSavedLiveParseErrors(plans: readonly Plan[], savedLiveFiles: readonly InputFileText[]): readonly string[] {
+  if (!listSentObjects(plans).some(({ live }) => live.state === "off")) return [];
+  return savedLiveFiles.flatMap(({ name, text }) =>
+    splitDocuments(text)
+      .map((document) => parseDocument(document.text))
+      .filter(({ kind }) => kind === "broken")
+      .map(({ problems }) => `error: ${describePartlyUnreadable(name, problems[0]?.message ?? "it does not parse")}`),
+  );
+}

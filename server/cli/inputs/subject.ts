@@ -1,0 +1,50 @@
+/** What a command line names for checking: the files of `-f`, the kustomization of `-k`, or the release of `--helm`. */
+
+import path from "node:path";
+import { formatList } from "../../../shared/ownership/words.ts";
+import { createKustomizationUnit, listKustomizationFiles } from "../../repository/catalog/public.ts";
+import { hasKustomization, helmfileDiscovery } from "../../repository/deployers/public.ts";
+import type { CheckOptions } from "../flags/arguments.ts";
+import type { CheckInputs, CliEnvironment } from "../model.ts";
+import { printLine } from "../terminal/printable.ts";
+import { resolveReleaseFromFlags } from "./chart.ts";
+import { describeUnreadable, type InputReadOptions, readInputs } from "./inputs.ts";
+import { findRepositoryRoots } from "./workspaceOptions.ts";
+
+export async function readCheckInputs(options: CheckOptions, environment: CliEnvironment): Promise<CheckInputs> {
+  const { inputs, recursive, kustomize, chart } = options;
+  if (chart !== undefined) return resolveReleaseFromFlags(chart, options, environment);
+  const readOptions = { ...environment, recursive };
+  if (options.helmfile !== undefined) return readHelmfile(options.helmfile, readOptions);
+  if (kustomize !== undefined) return readKustomization(kustomize, readOptions);
+  const vendorFolders: string[] = [];
+  const result = await readInputs(inputs, { ...readOptions, onVendorFolder: (name) => vendorFolders.push(`${name}${path.sep}`) });
+  if (vendorFolders.length > 0) printLine(environment.stderr, `note: skipped ${formatList(vendorFolders)}; to check one, name it with -f`);
+  return result;
+}
+
+async function readKustomization(name: string, readOptions: InputReadOptions): Promise<CheckInputs> {
+  const folder = path.resolve(readOptions.cwd, name);
+  const [root = folder] = findRepositoryRoots([path.join(folder, "kustomization.yaml")], readOptions.cwd);
+  const fileListing = await listKustomizationFiles(folder, root);
+  const unit = createKustomizationUnit(folder, [root]);
+  if ("problem" in fileListing)
+    return (await hasKustomization(folder))
+      ? { inputs: [], problems: [], unit, needsRenderToValidate: true }
+      : { inputs: [], problems: [describeUnreadable(name, fileListing.problem)] };
+  const relativePaths = fileListing.files.map((file) => path.relative(readOptions.cwd, file));
+  return { ...(await readInputs(relativePaths, readOptions)), unit };
+}
+
+async function readHelmfile(name: string, readOptions: InputReadOptions): Promise<CheckInputs> {
+  const { inputs: allInputs, problems } = await readInputs([name], readOptions);
+  const inputs = allInputs.filter(({ text, path = "" }) => helmfileDiscovery.mayDeclareApplies(text, path));
+  if (inputs.length + problems.length > 0)
+    return { inputs, problems, ...(name === "-" && { anchor: path.join(readOptions.cwd, "helmfile.yaml") }) };
+  return {
+    inputs,
+    problems: [
+      describeUnreadable(allInputs[0]?.name ?? name, 'it lists no releases; pipe in the output of "helmfile build --embed-values"'),
+    ],
+  };
+}

@@ -1,0 +1,94 @@
+/** Translates the flags into the options of a session or service. */
+
+import path from "node:path";
+import { defaultSettings, settings } from "../../../shared/settings.ts";
+import type { WorkspaceOptions } from "../../commit/planner/public.ts";
+import type { Cluster } from "../../io/cluster/ports.ts";
+import {
+  createRepositoryRootFinder,
+  findProgramOutsideRoots,
+  findStats,
+  isWithin,
+  manifestExtensions,
+  toolPathEnvVariables,
+  type WorkspaceFilesOptions,
+} from "../../io/files/public.ts";
+import type { CheckOptions } from "../flags/arguments.ts";
+import { createCliSourceResolver } from "../flags/fetchFlags.ts";
+import type { CliEnvironment } from "../model.ts";
+
+/**
+ * Builds session or service options from the flags. With `--live`, no cluster is contacted; without it, `filesOptions` has no globs for
+ * saved live objects.
+ */
+export function toWorkspaceOptions(
+  options: Omit<CheckOptions, "inputs">,
+  filesOptions: WorkspaceFilesOptions,
+  environment: Pick<CliEnvironment, "cluster" | "now" | "variables">,
+): WorkspaceOptions {
+  const loadCluster = async (): Promise<Cluster> => {
+    const client = await environment.cluster(options.requestTimeoutMs, options.impersonation);
+    return options.allowsProjectConfigContext ? client : refuseProjectConfigContexts(client);
+  };
+  const env = { ...process.env, ...environment.variables };
+  // With an explicit `--helm`, use the helm on the user's PATH wherever it is. For a chart that was only discovered, a helm binary inside
+  // the repository is never run.
+  if (options.chart !== undefined) env[toolPathEnvVariables.helm] ||= findProgramOutsideRoots("helm", [], env);
+  return {
+    settings: {
+      ...defaultSettings,
+      "apply.manager": options.fieldManager ?? settings["apply.manager"].default,
+      "apply.with": options.applyWith ?? settings["apply.with"].default,
+      "apply.force": options.forceConflicts ? "on" : settings["apply.force"].default,
+      "live.files": filesOptions.liveGlobs,
+      // Running the CLI counts as consent to contact the cluster.
+      "cluster.connect": options.live === undefined ? "auto" : "off",
+      "cluster.kubeconfig": options.kubeconfig ?? "",
+      "cluster.context": options.context ?? "",
+      "cluster.namespace": options.namespace ?? "",
+      "owners.inline": "off",
+    },
+    flags: true,
+    upgradeFlags: options.upgradeFlags,
+    capabilities: options.capabilities,
+    applySetMode: options.recursive ? "found" : "applied",
+    trusted: true,
+    disk: filesOptions,
+    catalog: { env, sources: createCliSourceResolver(options.fetch, filesOptions.repositoryRoots ?? filesOptions.roots, env) },
+    ...(options.live === undefined ? { cluster: loadCluster } : {}),
+    now: environment.now,
+    debounceMs: 0,
+    objectsPerFile: Number.POSITIVE_INFINITY,
+  };
+}
+
+/** Refuses contexts chosen by the repository, so that credentials are sent there only with the user's consent. */
+function refuseProjectConfigContexts(cluster: Cluster): Cluster {
+  const describe: Cluster["describe"] = (target) => {
+    const { context = "", chosenBy } = target;
+    return chosenBy?.of === "context" ? { problem: `belongs to ${context}; add --context ${context}` } : cluster.describe(target);
+  };
+  return { ...cluster, describe };
+}
+
+/** Converts `--live` to globs: the file itself, or one glob per manifest extension for a folder. */
+export async function toSavedLiveFilesOptions(
+  { live, recursive }: Pick<CheckOptions, "live" | "recursive">,
+  cwd: string,
+): Promise<WorkspaceFilesOptions> {
+  if (live === undefined) return { roots: [cwd], liveGlobs: [] };
+  const livePath = path.resolve(cwd, live);
+  const isFolder = (await findStats(livePath))?.isDirectory();
+  if (!isFolder) return { roots: [path.dirname(livePath)], liveGlobs: [path.basename(livePath)] };
+  return { roots: [livePath], liveGlobs: manifestExtensions.map((extension) => `${recursive ? "**/" : ""}*${extension}`) };
+}
+
+/**
+ * Finds where the upward search for `.field-ownership.yaml` stops: the repository root, so that the working directory doesn't
+ * matter. Outside a repository it stops at the working directory for files below it, otherwise at the file's folder.
+ */
+export function findRepositoryRoots(files: readonly (string | undefined)[], cwd: string): readonly string[] {
+  const folders = new Set(files.flatMap((file) => (file === undefined ? [] : [path.dirname(file)])));
+  const findRoot = createRepositoryRootFinder();
+  return [...new Set([...folders].map((folder) => findRoot(folder) ?? (isWithin(folder, cwd) ? cwd : folder)))];
+}

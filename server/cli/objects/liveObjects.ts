@@ -1,0 +1,175 @@
+/**
+ * Reads the live objects for `blame` and `extract`. They are selected by name, by type and labels or by manifests, or passed as
+ * saved objects with managedFields.
+ */
+
+import { stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
+import { splitDocuments } from "../../../shared/manifest/documents.ts";
+import { matchesLabelSelector } from "../../../shared/manifest/labelSelector.ts";
+import { readObjectKey } from "../../../shared/manifest/objectKey.ts";
+import { parseDocument } from "../../../shared/manifest/parseDocument.ts";
+import { maskSecret } from "../../../shared/ownership/secrets.ts";
+import type { LiveLookupResult, Snapshot } from "../../../shared/ownership/snapshot.ts";
+import { describeLiveSource, formatObjectKey } from "../../../shared/ownership/words.ts";
+import type { LiveObjectWithSchema } from "../../checks/printers/public.ts";
+import type { ObjectKey } from "../../io/cluster/ports.ts";
+import { hashWithProcessKey } from "../../io/files/processDigest.ts";
+import { toSavedAnswer } from "../../unit/liveState/public.ts";
+import { explainNoLiveObject } from "../../unit/queries/public.ts";
+import type { Plan } from "../../unit/types/public.ts";
+import { failWith } from "../exitCode.ts";
+import { type ClusterOptions, defaultCheckOptions } from "../flags/arguments.ts";
+import { clusterFlags, selectorFlags } from "../flags/flagGroups.ts";
+import type { FlagGroup } from "../flags/flags.ts";
+import { readInputs } from "../inputs/inputs.ts";
+import { planInputs } from "../inputs/planInputs.ts";
+import { type CliEnvironment, exitCodes } from "../model.ts";
+import { printLine } from "../terminal/printable.ts";
+import { readManagerNames } from "./managerNames.ts";
+import { type NamedObjects, openSessionForNamedObjects, stubManifestUri } from "./namedObjects.ts";
+import { type ObjectSelection, readObjectSelection } from "./objectSelection.ts";
+import { listObjectsOfTypes, type TypeQuery } from "./objectsOfType.ts";
+
+export interface LiveObjectOptions extends ClusterOptions {
+  readonly selection: ObjectSelection;
+}
+
+export const liveObjectFlags: FlagGroup<LiveObjectOptions> = {
+  flags: [
+    { name: "filename", short: "f", value: "PATH", description: "manifests, or objects saved with --show-managed-fields; - for stdin" },
+    ...selectorFlags.flags,
+    ...clusterFlags.flags,
+  ],
+  read: (parsedFlags) => ({ selection: readObjectSelection(parsedFlags), ...clusterFlags.read(parsedFlags) }),
+};
+
+/** `key` has the namespace that the object gets, which its manifest may lack. */
+type ObjectSnapshot = Snapshot & { readonly key: ObjectKey };
+
+interface LiveObjectsResult {
+  readonly objects: readonly LiveObjectWithSchema[];
+  readonly exitCode: number;
+}
+
+/** Reads the live objects that the options select, and reports on stderr each one that could not be read. */
+export async function readLiveObjects(options: LiveObjectOptions, environment: CliEnvironment): Promise<LiveObjectsResult> {
+  const { selection } = options;
+  switch (selection.by) {
+    case "name":
+      return readNamedObjects(selection, options, environment);
+    case "type":
+      return readObjectsOfTypes(selection, options, environment);
+    case "file":
+      return readObjectsOfFiles(selection, options, environment);
+  }
+}
+
+function fail(environment: CliEnvironment, problem: string, exitCode: number = exitCodes.usage): LiveObjectsResult {
+  return { objects: [], exitCode: failWith(environment, problem, exitCode) };
+}
+
+async function takeSnapshots(
+  named: NamedObjects,
+  options: ClusterOptions & { readonly isOffline?: boolean },
+  environment: CliEnvironment,
+): Promise<readonly ObjectSnapshot[] | { readonly problem: string }> {
+  const session = await openSessionForNamedObjects(named, options, environment);
+  if ("problem" in session) return session;
+  const plans = await session.getPlans(stubManifestUri, { snapshots: true }).finally(() => session.dispose());
+  const names = await readManagerNames(environment);
+  return listSnapshots(plans).map((snapshot) => ({ ...snapshot, names }));
+}
+
+async function readNamedObjects(named: NamedObjects, options: ClusterOptions, environment: CliEnvironment): Promise<LiveObjectsResult> {
+  const snapshots = await takeSnapshots(named, options, environment);
+  return "problem" in snapshots ? fail(environment, snapshots.problem) : collectLiveObjects(snapshots, options, environment);
+}
+
+async function readObjectsOfTypes(query: TypeQuery, options: ClusterOptions, environment: CliEnvironment): Promise<LiveObjectsResult> {
+  const { objects: listed, failures, place } = await listObjectsOfTypes(query, options, environment);
+  const failureCodes = failures.map(({ problem, exitCode }) => failWith(environment, problem, exitCode));
+  if (failureCodes.includes(exitCodes.usage)) return { objects: [], exitCode: exitCodes.usage };
+  const snapshots = listed.length === 0 ? [] : await takeSnapshots({ objects: listed }, options, environment);
+  if ("problem" in snapshots) return fail(environment, snapshots.problem);
+  // An object that was deleted since the list is no longer selected.
+  const remaining = snapshots.filter(({ live }) => live.state !== "absent");
+  if (remaining.length + failures.length === 0) {
+    const selection = [query.types.join(","), ...(query.selector === undefined ? [] : [`with ${query.selector}`])].join(" ");
+    return fail(environment, `found no ${selection} in ${place}`, exitCodes.findings);
+  }
+  const { objects, exitCode } = collectLiveObjects(remaining, options, environment);
+  return { objects, exitCode: Math.max(exitCode, ...failureCodes) };
+}
+
+/** As in kubectl, the selector applies to the labels in the files. */
+async function readObjectsOfFiles(
+  { inputs: paths, selector = "" }: Extract<ObjectSelection, { readonly by: "file" }>,
+  options: ClusterOptions,
+  environment: CliEnvironment,
+): Promise<LiveObjectsResult> {
+  const { inputs, problems } = await readInputs(paths, environment);
+  if (problems[0] !== undefined) return fail(environment, problems[0]);
+  const documents = inputs.flatMap(({ name, text }) => splitDocuments(text).map((document) => ({ name, ...parseDocument(document.text) })));
+  const brokenDocument = documents.find(({ kind }) => kind === "broken");
+  if (brokenDocument !== undefined) return fail(environment, `${brokenDocument.name} does not parse`);
+  const inputObjects = documents.flatMap(({ name, objects }) => objects.map(({ value }) => ({ name, value })));
+  const areSavedLiveObjects =
+    inputObjects.length > 0 &&
+    inputObjects.every(({ value }) => valueAt(value, "metadata", "managedFields") !== undefined && stringAt(value, "metadata", "name"));
+  const isSelected = ({ value }: { readonly value: Value }): boolean => matchesLabelSelector(selector, value) === true;
+  const failForSelector = (): LiveObjectsResult => fail(environment, `found no object with ${selector} in the files`, exitCodes.findings);
+
+  if (areSavedLiveObjects) {
+    const selectedObjects = inputObjects.filter(isSelected);
+    return selectedObjects.length === 0 ? failForSelector() : readSavedObjects(selectedObjects, options, environment);
+  }
+  const planRun = await planInputs({ ...options, ...defaultCheckOptions, inputs: paths }, environment, { snapshots: true });
+  if (planRun === undefined) return { objects: [], exitCode: exitCodes.usage };
+  if (planRun.plans.every(({ objects }) => objects.length === 0)) return fail(environment, "no Kubernetes object was found");
+  const snapshots = listSnapshots(planRun.plans).filter(({ object }) => isSelected(object));
+  return snapshots.length === 0 && selector !== "" ? failForSelector() : collectLiveObjects(snapshots, options, environment);
+}
+
+/** The session supplies only the schemas. */
+async function readSavedObjects(
+  savedObjects: readonly { readonly name: string; readonly value: Value }[],
+  options: ClusterOptions,
+  environment: CliEnvironment,
+): Promise<LiveObjectsResult> {
+  const snapshots = await takeSnapshots({ objects: savedObjects.map(({ value }) => value) }, { ...options, isOffline: true }, environment);
+  if ("problem" in snapshots) return fail(environment, snapshots.problem);
+  const identify = (object: Value): string => JSON.stringify(readObjectKey(object));
+  const snapshotsById = new Map(snapshots.map((snapshot) => [identify(snapshot.object.value), snapshot]));
+  const objects = savedObjects.flatMap(({ name, value }) => {
+    const snapshot = snapshotsById.get(identify(value));
+    return snapshot === undefined ? [] : { ...snapshot, live: toSavedAnswer(maskSecret(value, hashWithProcessKey), name, Number.NaN) };
+  });
+  return { objects, exitCode: exitCodes.clean };
+}
+
+function listSnapshots(plans: readonly Plan[]): readonly ObjectSnapshot[] {
+  return plans
+    .flatMap((plan) => plan.objects)
+    .flatMap(({ snapshot, object }) => (snapshot === undefined ? [] : { ...snapshot, key: object }));
+}
+
+function collectLiveObjects(snapshots: readonly ObjectSnapshot[], options: ClusterOptions, { stderr }: CliEnvironment): LiveObjectsResult {
+  const objects: LiveObjectWithSchema[] = [];
+  let exitCode: number = exitCodes.clean;
+  for (const snapshot of snapshots) {
+    const { live, key } = snapshot;
+    if (live.state === "live") {
+      objects.push({ ...snapshot, live });
+      continue;
+    }
+    printLine(stderr, `error: ${describeMissingLiveObject(live, formatObjectKey(key))}`);
+    exitCode = Math.max(exitCode, live.state === "absent" || options.live !== undefined ? exitCodes.findings : exitCodes.unreachable);
+  }
+  return { objects, exitCode };
+}
+
+function describeMissingLiveObject(live: LiveLookupResult, name: string): string {
+  if ("live" in live) return `${name} was saved without --show-managed-fields`;
+  if (live.state === "absent") return `${name} was not found in ${describeLiveSource(live.source)}. Check its name, -n and --context`;
+  return explainNoLiveObject(live, name).problem;
+}

@@ -1,0 +1,20 @@
+/** An object named as TYPE/NAME has no file, so the working directory decides which roles and aliases its managers have. */
+import path from "node:path";
+import { toManagerNameSettings } from "../../../shared/ownership/managers.ts";
+import type { ManagerNameSettings } from "../../../shared/ownership/snapshot.ts";
+import { createProjectConfigs, findRepositoryRoot } from "../../io/files/public.ts";
+import type { CliEnvironment } from "../model.ts";
+import { printLine } from "../terminal/printable.ts";
+
+/** Takes only names from `.field-ownership.yaml`: its context and namespace must not redirect a request for a named object. */
+export async function readManagerNames({ cwd, stderr }: CliEnvironment): Promise<ManagerNameSettings> {
+  const roots = [findRepositoryRoot(cwd) ?? cwd];
+  const configs = createProjectConfigs(
+    () => undefined,
+    () => roots,
+  );
+  await configs.refresh([cwd], roots);
+  const rules = configs.getRules(path.join(cwd, "object.yaml"));
+  if (rules?.error !== undefined) printLine(stderr, `warning: ${rules.error}`);
+  return toManagerNameSettings(rules);
+}

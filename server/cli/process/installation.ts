@@ -1,0 +1,48 @@
+/**
+ * Finds what is installed with the command line: its version and the language server. They are files beside the sources or the bundle, or
+ * assets of the standalone executable that `scripts/executable.ts` builds.
+ */
+
+import { readFileSync, realpathSync } from "node:fs";
+import { createRequire } from "node:module";
+import path from "node:path";
+import { compileFunction } from "node:vm";
+import { listFolderAndAncestors } from "../../io/files/public.ts";
+
+export function readInstalledVersion(): string {
+  return readExecutableAsset("version") ?? findPackageVersion(findEntryScript());
+}
+
+export function startLanguageServer(): void {
+  const bundleText = readExecutableAsset("server.cjs");
+  if (bundleText !== undefined) {
+    compileFunction(bundleText, ["require", "module"], { filename: "server.cjs" })(createRequire(process.execPath), { exports: {} });
+    return;
+  }
+  const entryScript = findEntryScript();
+  createRequire(entryScript)(entryScript.endsWith(".ts") ? "../editor/lsp/main.ts" : "./server.cjs");
+}
+
+/** Returns undefined unless this is the standalone executable. */
+function readExecutableAsset(name: string): string | undefined {
+  // Node before 20.16 lacks `getBuiltinModule`, and is never the executable.
+  const sea = process.getBuiltinModule?.("node:sea");
+  return sea?.isSea() ? sea.getAsset(name, "utf8") : undefined;
+}
+
+function findEntryScript(): string {
+  return realpathSync(process.argv[1] ?? ".");
+}
+
+/** Reads the version from the nearest package.json above a file, which works for the sources, the bundle and the npm package. */
+function findPackageVersion(file: string): string {
+  for (const folder of listFolderAndAncestors(path.dirname(file))) {
+    try {
+      const { version } = JSON.parse(readFileSync(path.join(folder, "package.json"), "utf8"));
+      if (typeof version === "string") return version;
+    } catch {
+      // The package.json is missing or unreadable, so the parent folder is tried.
+    }
+  }
+  return "unknown";
+}

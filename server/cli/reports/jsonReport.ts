@@ -1,0 +1,284 @@
+/**
+ * The JSON report of `check`. Lines and columns are 1-based, columns in UTF-16 units; `end` is exclusive. Missing values are
+ * omitted, except `as`, `verdict` and `message`, which are null when unknown.
+ */
+
+import type { ManagedFieldsEntry, PredictionCertainty } from "../../../shared/apply/model.ts";
+import { printPath } from "../../../shared/fieldpath/printPath.ts";
+import type { Position } from "../../../shared/manifest/lineIndex.ts";
+import type { ChangedBy } from "../../../shared/ownership/authorship.ts";
+import { composeAdviceWithCommand, type Severity } from "../../../shared/ownership/finding.ts";
+import type { Applier, ApplyMethod, LiveLookupResult } from "../../../shared/ownership/snapshot.ts";
+import type { ObjectKey } from "../../io/cluster/ports.ts";
+import type { ApplyUnit, NotCheckedReason, SourceLocation, UnitDecision } from "../../repository/deployers/public.ts";
+import {
+  type ActionCounts,
+  countActions,
+  isDeferred,
+  isUncertain,
+  listFindings,
+  listSentObjects,
+  listSkippedInputs,
+  type SentObject,
+} from "../../unit/plan/public.ts";
+import type {
+  ChangedFile,
+  DryRunReport,
+  Gap,
+  HelmReleaseStatus,
+  Plan,
+  PlanAction,
+  PlanFinding,
+  UnappliedChange,
+} from "../../unit/types/public.ts";
+import { countRunTotals, type PlanRun, type RunCounts } from "../model.ts";
+import { areAllDisputesTried } from "../resolve/recipeSteps.ts";
+import type { JsonResolution } from "../resolve/resolutionJson.ts";
+import { toJsonResolution } from "../resolve/resolutionJson.ts";
+import { toOneBased } from "./annotations.ts";
+
+/** The JSON output of `check`. */
+export interface JsonReport {
+  readonly findings: readonly JsonFinding[];
+  /** Set if the run has too many disputed fields to try their resolutions. `resolve -o json` has them. */
+  readonly resolutionsOmitted?: true;
+  readonly objects: readonly JsonObjectReport[];
+  /** Documents that are not checked, and why. */
+  readonly leftOut: readonly JsonLeftOut[];
+  readonly units: readonly JsonUnit[];
+  readonly summary: RunCounts;
+  /** With `--base` or `--changed-since`: each changed file that is or could be deployment input. */
+  readonly changedFiles?: readonly Omit<ChangedFile, "isCountedInPlan">[];
+  /** What limits the whole report; present with `--base`. */
+  readonly caveat?: string;
+  /** The problems of units that the change does not affect; absent if none was found. They count nowhere else. */
+  readonly preexisting?: readonly JsonPreexistingProblems[];
+}
+
+interface JsonPreexistingProblems extends Pick<JsonUnit, "id" | "name" | "notChecked"> {
+  readonly findings: readonly JsonFinding[];
+  readonly leftOut: readonly JsonLeftOut[];
+}
+
+/** One apply and what it does to each object. */
+export interface JsonUnit extends Pick<ApplyUnit, "id" | "name" | "tool">, JsonLocation {
+  readonly source: ApplyUnit["source"]["kind"];
+  /** The cluster that it deploys to, if the repository has several. */
+  readonly environment?: string;
+  /** What the deployer starts; absent for an ordinary apply. */
+  readonly decision?: Pick<UnitDecision, "action" | "cause" | "reason" | "verdict"> & { readonly manual?: true };
+  readonly objects: readonly (JsonLocation &
+    Partial<NotCheckedReason> & { readonly object: ObjectKey; readonly action: PlanAction } & JsonStepMarks)[];
+  /** Effects of the apply beyond `objects` that were not checked. */
+  readonly notChecked: readonly (JsonLocation & NotCheckedReason)[];
+  /** The objects that the change edits or removes, and that the apply leaves alone. Absent if there are none. */
+  readonly unapplied?: readonly Omit<UnappliedChange, "note">[];
+  /** Assumptions that the result rests on. Absent if there are none. */
+  readonly notes?: readonly string[];
+  /** Those that the user has accepted; absent if there are none. */
+  readonly outOfScope?: readonly (JsonLocation & NotCheckedReason)[];
+  readonly summary: ActionCounts;
+}
+
+interface JsonStepMarks {
+  /** The object is a hook of a Helm release. `summary` counts it only if it loses data, is invalid or differs from the base. */
+  readonly hook?: true;
+  /** Only a later apply takes the action. */
+  readonly deferred?: true;
+  /** A race decides whether the object is deleted or replaced. */
+  readonly uncertain?: true;
+  /** The object is deleted before the write that fails. */
+  readonly deletedFirst?: true;
+}
+
+export interface JsonLocation {
+  readonly file: string;
+  readonly line: number;
+}
+
+export interface JsonLeftOut extends JsonLocation {
+  readonly reason: string;
+}
+
+export interface JsonFinding {
+  readonly code: string;
+  readonly severity: Severity;
+  readonly message: string;
+  /** Ends with the sentence that gives `command`, if there is one. */
+  readonly advice: string | undefined;
+  readonly command: string | undefined;
+  readonly dataLoss: boolean;
+  /** The id of the unit. */
+  readonly unit: string;
+  readonly file: string;
+  readonly range: { readonly start: Position; readonly end: Position };
+  readonly path: string;
+  /** All fields of a finding that covers several. */
+  readonly fields?: readonly string[];
+  /** Absent for a finding about the whole unit. */
+  readonly object: ObjectKey | undefined;
+  readonly managers: readonly JsonManager[];
+  readonly certainty: PredictionCertainty;
+  /** For a finding about another manager's field, unless the run has more of those than `check` tries. */
+  readonly changedBy?: ChangedBy;
+  readonly resolutions?: readonly JsonResolution[];
+}
+
+export type JsonManager = Pick<ManagedFieldsEntry, "manager" | "operation" | "apiVersion" | "subresource" | "time">;
+
+export interface JsonObjectReport {
+  readonly object: ObjectKey;
+  readonly file: string;
+  readonly as: {
+    readonly manager: string | null;
+    readonly with: ApplyMethod | null;
+    readonly force: boolean | null;
+    readonly inferred: boolean;
+    readonly evidence: string;
+  };
+  readonly live: LiveLookupResult["state"];
+  readonly verdict: Exclude<SentObject["verdict"], undefined> | null;
+  /** The API server's error message if it would reject the apply. */
+  readonly message: string | null;
+  /** Why the apply could not be predicted; absent if the verdict is conclusive. */
+  readonly notJudged?: readonly string[];
+  /** The Helm 3 release whose last manifest determines which fields are removed. */
+  readonly release?: HelmReleaseStatus;
+  /** The dry-run result; absent without `--verify`. */
+  readonly verified?: DryRunReport;
+}
+
+/** Builds the report: all findings, including hints, and how each object was compared. */
+export function buildJsonReport(run: PlanRun): JsonReport {
+  const { plans, getFileName } = run;
+  const listsResolutions = areAllDisputesTried(plans);
+  return {
+    findings: plans.flatMap((plan) =>
+      listFindings([plan]).map((finding) => ({
+        ...toJsonFinding(run, plan, finding),
+        ...(listsResolutions && toJsonDispute(run, finding)),
+      })),
+    ),
+    ...(!listsResolutions && { resolutionsOmitted: true }),
+    objects: listSentObjects(plans).map((object) => toJsonObject(getFileName(object.file), object)),
+    leftOut: plans.flatMap((plan) =>
+      listSkippedInputs(plan).map((skippedDocument) => ({ ...toJsonLocation(run, plan, skippedDocument), reason: skippedDocument.reason })),
+    ),
+    units: plans.map((plan) => toJsonUnit(run, plan)),
+    summary: countRunTotals(run),
+    ...(run.changedFiles && { changedFiles: run.changedFiles.map((entry) => toJsonChangedFile(run, entry)) }),
+    ...(run.caveat !== undefined && { caveat: run.caveat }),
+    ...(run.preexisting?.length ? { preexisting: run.preexisting.map((plan) => toJsonProblems(run, plan)) } : {}),
+  };
+}
+
+function toJsonChangedFile({ getFileName }: PlanRun, { isCountedInPlan: _, renamedTo, ...entry }: ChangedFile): ChangedFile {
+  return { ...entry, file: getFileName(entry.file), ...(renamedTo !== undefined && { renamedTo: getFileName(renamedTo) }) };
+}
+
+function toJsonProblems(run: PlanRun, plan: Plan): JsonPreexistingProblems {
+  const { findings, leftOut } = buildJsonReport({ ...run, plans: [plan], preexisting: [], changedFiles: [] });
+  const { id, name, notChecked } = toJsonUnit(run, plan);
+  const objectGaps = plan.objects.flatMap((object) =>
+    object.action === "notChecked" && object.notChecked ? { ...toJsonLocation(run, plan, object), ...object.notChecked } : [],
+  );
+  return { id, name, findings, notChecked: [...notChecked, ...objectGaps], leftOut };
+}
+
+function toJsonUnit(run: PlanRun, plan: Plan): JsonUnit {
+  const { id, name, tool, source, declaredAt } = plan.unit;
+  const toJsonGap = ({ file, range, shortReason: _, unlistedGenerators: __, ...explanation }: Gap): JsonLocation & NotCheckedReason => ({
+    ...toJsonLocation(run, plan, { file, range }),
+    ...explanation,
+  });
+  return {
+    id,
+    name,
+    tool,
+    source: source.kind,
+    ...(plan.environment !== undefined && { environment: plan.environment }),
+    ...(plan.decision && { decision: toJsonDecision(plan.decision) }),
+    ...toJsonLocation(run, plan, declaredAt),
+    objects: plan.objects.map((plannedObject) => ({
+      object: toJsonKey(plannedObject.object),
+      action: plannedObject.action,
+      ...(plannedObject.hook && { hook: true }),
+      ...(isDeferred(plannedObject) && { deferred: true }),
+      ...(isUncertain(plannedObject) && { uncertain: true }),
+      ...(plannedObject.isDeletedFirst && { deletedFirst: true }),
+      ...toJsonLocation(run, plan, plannedObject),
+      ...plannedObject.notChecked,
+    })),
+    ...(plan.unapplied && {
+      unapplied: plan.unapplied.map(({ object, file, change }) => ({ object: toJsonKey(object), file: run.getFileName(file), change })),
+    }),
+    ...(plan.notes?.length ? { notes: plan.notes } : {}),
+    notChecked: plan.gaps.map(toJsonGap),
+    ...(plan.outOfScope.length > 0 && { outOfScope: plan.outOfScope.map(toJsonGap) }),
+    summary: countActions([plan]),
+  };
+}
+
+function toJsonDecision({ action, cause, reason, verdict, isManual }: UnitDecision): NonNullable<JsonUnit["decision"]> {
+  return { action, cause, reason, ...(verdict && { verdict }), ...(isManual && { manual: true }) };
+}
+
+function toJsonLocation({ getFileName }: PlanRun, plan: Plan, { file, range }: SourceLocation): JsonLocation {
+  return { file: getFileName(file), line: toJsonPosition(plan, file, range.start).line };
+}
+
+function toJsonFinding({ getFileName }: PlanRun, plan: Plan, finding: PlanFinding): JsonFinding {
+  return {
+    code: finding.code,
+    severity: finding.severity,
+    message: finding.message,
+    advice: composeAdviceWithCommand(finding),
+    command: finding.command?.line,
+    dataLoss: finding.dataLoss === true,
+    unit: plan.unit.id,
+    file: getFileName(finding.file),
+    range: { start: toJsonPosition(plan, finding.file, finding.range.start), end: toJsonPosition(plan, finding.file, finding.range.end) },
+    path: printPath(finding.path),
+    ...(finding.fields && { fields: finding.fields.map((path) => printPath(path)) }),
+    object: finding.object && toJsonKey(finding.object),
+    managers: finding.managers.map(toJsonManager),
+    certainty: finding.certainty,
+  };
+}
+
+function toJsonDispute({ getFileName }: PlanRun, { dispute }: PlanFinding): Pick<JsonFinding, "changedBy" | "resolutions"> {
+  if (dispute === undefined) return {};
+  return { changedBy: dispute.changedBy, resolutions: dispute.resolutions.map((resolution) => toJsonResolution(resolution, getFileName)) };
+}
+
+export function toJsonManager({ manager, operation, apiVersion, subresource, time }: Omit<ManagedFieldsEntry, "fields">): JsonManager {
+  return { manager, operation, apiVersion, subresource, time };
+}
+
+function toJsonPosition({ texts }: Plan, file: string, offset: number): Position {
+  return toOneBased(texts.positionAt(file, offset));
+}
+
+function toJsonObject(file: string, sentObject: SentObject): JsonObjectReport {
+  const { object, applier, live, verdict, serverMessage, notJudged, release, verified } = sentObject;
+  return {
+    object: toJsonKey(object),
+    file,
+    as: toJsonApplier(applier),
+    live: live.state,
+    verdict: verdict ?? null,
+    message: serverMessage ?? null,
+    ...(notJudged.length > 0 && { notJudged }),
+    ...(release && { release }),
+    ...(verified && { verified }),
+  };
+}
+
+function toJsonApplier(applier: Applier): JsonObjectReport["as"] {
+  if (!applier.decided) return { manager: null, with: null, force: null, inferred: true, evidence: applier.evidence };
+  return { manager: applier.manager, with: applier.with, force: applier.force, inferred: applier.inferred, evidence: applier.evidence };
+}
+
+export function toJsonKey({ apiVersion, kind, namespace, name }: ObjectKey): ObjectKey {
+  return { apiVersion, kind, namespace, name };
+}

@@ -1,0 +1,133 @@
+/** The deduplicated notes that `check` prints on stderr: which field manager it assumed, and what it could not check. */
+
+import { groupBy } from "../../../shared/fieldpath/collections.ts";
+import type { Applier } from "../../../shared/ownership/snapshot.ts";
+import { describeLikelyApplier, formatObjectKey } from "../../../shared/ownership/words.ts";
+import { describeApplier } from "../../checks/printers/public.ts";
+import { unknownKind } from "../../checks/rules/public.ts";
+import {
+  describeOtherClusters,
+  isForOtherCluster,
+  listReasonsNotChecked,
+  listSentObjects,
+  listSkippedInputs,
+  type SentObject,
+} from "../../unit/plan/public.ts";
+import type { LiveStatus, Plan } from "../../unit/types/public.ts";
+import type { PlanRun } from "../model.ts";
+import { describeWrongCluster, needsShortReport, shortenNotes } from "./wrongCluster.ts";
+
+/** Lists all notes, in file order. `savedLivePath` is the `--live` path, if live objects come from saved files rather than a cluster. */
+export function listStderrNotes({ plans: allPlans, getFileName, caveat }: PlanRun, savedLivePath: string | undefined): string[] {
+  const plans = allPlans.filter((plan) => !isForOtherCluster(plan));
+  const otherClusters = describeOtherClusters(allPlans);
+  const sentObjects = listSentObjects(plans).filter(({ action }) => action !== "outOfScope");
+  const brokenDocuments = allPlans.flatMap(({ leftOut }) => leftOut.filter((document) => document.broken));
+  const notes = [
+    ...new Set(brokenDocuments.map(({ file, reason }) => `error: ${getFileName(file)}: ${reason}`)),
+    ...new Set(plans.flatMap(({ warnings }) => warnings.map((text) => `warning: ${text}`))),
+    ...new Set(plans.flatMap((plan) => plan.notes ?? []).map((text) => `note: ${text}`)),
+    ...groupNotes(
+      sentObjects.flatMap((sent) =>
+        sent.live.state === "live" && caveat === undefined && dependsOnApplier(sent)
+          ? noteInferredManager(formatObjectKey(sent.object), sent.applier)
+          : [],
+      ),
+    ),
+    ...groupNotes(sentObjects.flatMap(noteMissingSchema)),
+    ...groupNotes(sentObjects.flatMap((object) => noteMissingLiveObject(object, savedLivePath))),
+    ...groupNotes(plans.flatMap((plan) => noteSkippedDocuments(plan, getFileName))),
+    ...suggestScope(sentObjects),
+  ];
+  const wrongCluster = describeWrongCluster(allPlans);
+  return [
+    ...(needsShortReport(allPlans) ? shortenNotes(notes) : notes),
+    ...(otherClusters === undefined ? [] : [`not checked: ${otherClusters}`]),
+    ...(wrongCluster === undefined ? [] : [`warning: ${wrongCluster}`]),
+  ];
+}
+
+/** A role that may not read a kind is often intended, so the way to accept that is named once. */
+function suggestScope(objects: readonly SentObject[]): string[] {
+  const kinds = new Set(objects.flatMap(({ object, notChecked }) => (notChecked?.cause === "not-permitted" ? object.kind : [])));
+  return kinds.size === 0 ? [] : [`hint: if these may not be read by design, pass --out-of-scope ${[...kinds].join(",")}`];
+}
+
+/** A note about one subject. Those with one label and reason are printed once, naming the first subject and counting the rest. */
+interface StderrNote {
+  readonly label: string;
+  readonly subject: string;
+  readonly reason?: string;
+  /** Follows the reason, and may differ among the subjects. */
+  readonly suffix?: string;
+}
+
+function groupNotes(notes: readonly StderrNote[]): string[] {
+  const groups = [...groupBy(notes, ({ label, reason }) => `${label}\n${reason}`).values()];
+  return groups.map(([{ label, subject, reason, suffix = "" }, ...others]) => {
+    const subjects = others.length === 0 ? subject : `${subject} and ${others.length} more`;
+    return `${label}: ${subjects}${reason === undefined ? "" : `; ${reason}`}${suffix}`;
+  });
+}
+
+/** A client-side apply that has nothing to report is what plain kubectl does anyway, so that assumption goes without saying. */
+function dependsOnApplier({ applier, action, findings }: SentObject): boolean {
+  const isUneventful = (action === "unchanged" || action === "update") && findings.every(({ severity }) => severity === "hint");
+  return !(applier.decided && applier.with === "client-side" && isUneventful);
+}
+
+/** Only an inferred manager needs a note: the user already knows one set by a flag or comment. */
+function noteInferredManager(subject: string, applier: Applier): StderrNote[] {
+  const { evidence } = applier;
+  if (applier.decided) return applier.inferred ? [{ label: `applies ${describeApplier(applier)}`, subject, suffix: ` (${evidence})` }] : [];
+  if (applier.isExempt || !applier.ask) return [{ label: applier.isExempt ? "not applied" : "not checked", subject, reason: evidence }];
+  const [likelyApplier] = applier.candidates;
+  const reason = likelyApplier === undefined ? applier.evidence : describeLikelyApplier(likelyApplier);
+  return [{ label: "not checked", subject, reason: `name the tool that applies it with --field-manager=NAME (${reason})` }];
+}
+
+/** Without a schema, list merging is unknown, so conflicts in lists can't be predicted. */
+function noteMissingSchema({ object, live, schemaSource, action, caveats }: SentObject): StderrNote[] {
+  if (live.state !== "live" || schemaSource !== "deduced") return [];
+  if (action !== "notChecked" && action !== "fail" && caveats.length === 0) return [];
+  const reason = "no schema found, give the CustomResourceDefinition with --crds FILE";
+  return [{ label: "lists not checked", subject: formatObjectKey(object), reason }];
+}
+
+function noteMissingLiveObject({ object, live, notChecked, findings }: SentObject, savedLivePath: string | undefined): StderrNote[] {
+  // The finding says the same, unless the server offers the kind in other versions.
+  if (live.state === "noSuchKind" && live.message.endsWith(object.apiVersion) && findings.some(({ code }) => code === unknownKind.code))
+    return [];
+  const subject = formatObjectKey(object);
+  const reason = notChecked?.cause === "other-target" ? notChecked.reason : describeNotChecked(live, savedLivePath);
+  return reason === undefined ? [] : [{ label: "not checked", subject, reason }];
+}
+
+function describeNotChecked(live: LiveStatus, savedLivePath: string | undefined): string | undefined {
+  switch (live.state) {
+    case "live":
+    case "absent":
+      return undefined;
+    case "ownersUnknown":
+      return "the saved object has no managedFields; save it again with --show-managed-fields. If that adds nothing, the live object has none either: a server-side apply then fails where it changes a value, unless you force it";
+    case "pending":
+      return "the cluster did not answer in time; try again";
+    case "off":
+      return savedLivePath === undefined ? live.message : `it is not among the live objects saved in ${savedLivePath}`;
+    default:
+      return live.message;
+  }
+}
+
+/** Says "not checked" only of what the summary counts as such. A hook or a document without an object is "not compared". */
+function noteSkippedDocuments(plan: Plan, getFileName: PlanRun["getFileName"]): StderrNote[] {
+  const uncheckedReasons = new Set(listReasonsNotChecked([plan]));
+  return listSkippedInputs(plan)
+    .filter(({ broken }) => broken !== true)
+    .map(({ file, range, reason, nextStep }) => ({
+      label: uncheckedReasons.has(reason) ? "not checked" : "not compared",
+      subject: `${getFileName(file)}:${plan.texts.positionAt(file, range.start).line + 1}`,
+      reason,
+      suffix: nextStep === undefined ? "" : `. ${nextStep}`,
+    }));
+}

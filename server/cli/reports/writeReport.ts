@@ -1,0 +1,65 @@
+/** The text and JSON reports of `explain-write`: the verdict, each field with its owners, and the consequences. */
+import { printJson } from "../../../shared/fieldpath/json.ts";
+import { printPath } from "../../../shared/fieldpath/printPath.ts";
+import type { Value } from "../../../shared/fieldpath/value.ts";
+import { describeChangedFields, replaceMaskedSecretValues, type WriteExplanation } from "../../checks/printers/public.ts";
+import type { ExplainedWrite } from "../../unit/types/public.ts";
+import type { CheckOptions } from "../flags/arguments.ts";
+import { printSafeJson, sanitizeLine } from "../terminal/printable.ts";
+import { type JsonManager, toJsonManager } from "./jsonReport.ts";
+
+type PredictedWrite = Exclude<ExplainedWrite, { readonly problem: string }>;
+
+/** The JSON output of `explain-write`. */
+export interface JsonWriteReport {
+  readonly object: Pick<PredictedWrite["snapshot"]["object"], "apiVersion" | "kind" | "namespace" | "name">;
+  readonly verdict: WriteExplanation["verdict"];
+  /** The HTTP status and the message of a refusal. */
+  readonly code?: number;
+  readonly message?: string;
+  /** `before` and `after` are absent where there is no such field. */
+  readonly fields: readonly {
+    readonly path: string;
+    readonly before?: unknown;
+    readonly after?: unknown;
+    readonly setBefore: readonly JsonManager[];
+    readonly setAfter: readonly JsonManager[];
+  }[];
+  /** The predicted consequences of the write, one sentence each. */
+  readonly next: readonly string[];
+}
+
+export function formatWriteReport(predictedWrite: PredictedWrite, { output }: Pick<CheckOptions, "output">): string {
+  return output === "json"
+    ? `${printSafeJson(toJsonWriteReport(predictedWrite))}\n`
+    : `${formatWriteLines(predictedWrite).map(sanitizeLine).join("\n")}\n`;
+}
+
+function formatWriteLines({ snapshot, explanation }: PredictedWrite): readonly string[] {
+  const { summary, refusal, fields, next } = explanation;
+  const refusalLines = refusal === undefined ? [] : refusal.message.split("\n");
+  const details = [...refusalLines, ...describeChangedFields(snapshot, fields)];
+  return [summary, ...details.map((line) => `  ${line}`), ...next];
+}
+
+function toJsonWriteReport({ snapshot, explanation }: PredictedWrite): JsonWriteReport {
+  const { verdict, refusal, fields, next } = explanation;
+  const { apiVersion, kind, namespace, name } = snapshot.object;
+  return {
+    object: { apiVersion, kind, namespace, name },
+    verdict,
+    ...(refusal !== undefined && { code: refusal.code, message: refusal.message }),
+    fields: fields.map(({ path, before, after, ownersBefore, ownersAfter }) => ({
+      path: printPath(path),
+      ...(before !== undefined && { before: toPlainJson(before) }),
+      ...(after !== undefined && { after: toPlainJson(after) }),
+      setBefore: ownersBefore.map(toJsonManager),
+      setAfter: ownersAfter.map(toJsonManager),
+    })),
+    next,
+  };
+}
+
+function toPlainJson(value: Value): unknown {
+  return JSON.parse(printJson(replaceMaskedSecretValues(value)));
+}

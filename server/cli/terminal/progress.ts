@@ -1,0 +1,35 @@
+/** A progress line on stderr, only on a terminal and only for runs of several units or kinds. */
+import type { CliEnvironment } from "../model.ts";
+
+export interface ProgressLine {
+  /** Covers the time until the first unit is checked, which is long in a large repository. */
+  start(fileCount: number): void;
+  show(done: number, total: number): void;
+  showListing(doneKinds: number, totalKinds: number, objectCount: number): void;
+  /** Erases the line before other output. */
+  clear(): void;
+}
+
+const eraseLineSequence = "\r\u001b[K";
+
+export function createProgressLine({
+  stderr,
+  stderrTerminal,
+  variables,
+}: Pick<CliEnvironment, "stderr" | "stderrTerminal" | "variables">): ProgressLine {
+  let isShown = false;
+  function print(line: string, isNeeded: boolean): void {
+    if (stderrTerminal !== true || variables.TERM === "dumb" || !isNeeded) return;
+    stderr(eraseLineSequence + line);
+    isShown = true;
+  }
+  return {
+    start: (fileCount) => print(`Finding the apply units of ${fileCount} files`, fileCount >= 50),
+    show: (done, total) => print(`Checked ${done} of ${total} apply units`, total > 1),
+    showListing: (doneKinds, totalKinds, objectCount) => print(`Listed ${doneKinds} of ${totalKinds} kinds, ${objectCount} objects`, true),
+    clear() {
+      if (isShown) stderr(eraseLineSequence);
+      isShown = false;
+    },
+  };
+}
