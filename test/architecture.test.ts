@@ -16,13 +16,14 @@ const belowFrontEnds = ["shared/", "node:", ...["io", "checks", "repository", "u
  * module and all below it, one that ends in `.ts` a single file, anything else a package (`node:` is any of Node's).
  */
 const mayImport: Record<string, readonly string[]> = {
-  "shared/fieldpath/": [],
-  "shared/schema/": ["shared/fieldpath/"],
-  "shared/typed/": ["shared/fieldpath/", "shared/schema/"],
-  "shared/apply/": ["shared/fieldpath/", "shared/schema/", "shared/typed/"],
-  "shared/clientside/": ["shared/fieldpath/", "shared/schema/", "shared/typed/", "shared/apply/"],
-  "shared/yaml/": ["shared/fieldpath/"],
-  "shared/manifest/": ["shared/fieldpath/", "shared/schema/", "shared/typed/", "shared/yaml/", "yaml"],
+  "shared/util/": [],
+  "shared/fieldpath/": ["shared/util/"],
+  "shared/schema/": ["shared/util/", "shared/fieldpath/"],
+  "shared/typed/": ["shared/util/", "shared/fieldpath/", "shared/schema/"],
+  "shared/apply/": ["shared/util/", "shared/fieldpath/", "shared/schema/", "shared/typed/"],
+  "shared/clientside/": ["shared/util/", "shared/fieldpath/", "shared/schema/", "shared/typed/", "shared/apply/"],
+  "shared/yaml/": ["shared/util/", "shared/fieldpath/"],
+  "shared/manifest/": ["shared/util/", "shared/fieldpath/", "shared/schema/", "shared/typed/", "shared/yaml/", "yaml"],
   "shared/ownership/": ["shared/"],
   "shared/changeBase.ts": [],
   "shared/messages.ts": [],
@@ -38,7 +39,7 @@ const mayImport: Record<string, readonly string[]> = {
   "server/cli/": [...belowFrontEnds, "diff"],
   "client/": [
     "shared/changeBase.ts",
-    "shared/fieldpath/collections.ts",
+    "shared/util/collections.ts",
     "shared/intents.ts",
     "shared/messages.ts",
     "shared/protocol/",

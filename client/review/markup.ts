@@ -3,7 +3,6 @@
  * Invariant: text from files and clusters passes through `escapeHtml`.
  */
 
-import { groupBy } from "../../shared/fieldpath/collections.ts";
 import {
   noChoice,
   type ReviewChoice,
@@ -12,6 +11,7 @@ import {
   removeChoice,
   type VerdictAfterEdits,
 } from "../../shared/protocol/review.ts";
+import { groupBy } from "../../shared/util/collections.ts";
 import { describeButton, listCopiedSteps, type ReviewAction, type ReviewState } from "./model.ts";
 
 const symbolsByOutcome: Readonly<Record<VerdictAfterEdits["outcome"], string>> = {

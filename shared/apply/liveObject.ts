@@ -3,12 +3,13 @@
  * Invariant: caches are keyed by the object, which is immutable.
  * No counterpart in Go: the server sees an object once.
  */
-import { getOrCompute } from "../fieldpath/collections.ts";
+
 import type { FieldPath } from "../fieldpath/pathElement.ts";
 import { type FieldSet, iteratePaths } from "../fieldpath/set.ts";
 import { isMap, type Value, type ValueMap, valueAt, withEntry } from "../fieldpath/value.ts";
 import type { SchemaType } from "../schema/model.ts";
 import { type ValidationProblem, validate } from "../typed/validate.ts";
+import { getOrCompute } from "../util/collections.ts";
 
 /** Returns the object without `metadata.managedFields`, which is the form that the merge works on. */
 export function withoutManagedFields(object: Value): Value {

@@ -5,7 +5,7 @@
  * compared. All values match `type`, and inputs are never mutated.
  * Counterpart in Go: merge `Updater` (update.go).
  */
-import { groupBy } from "../fieldpath/collections.ts";
+
 import { compareUtf8Strings, equalValues } from "../fieldpath/compare.ts";
 import { difference, emptySet, type FieldSet, intersection, isEmpty, union } from "../fieldpath/set.ts";
 import type { Value } from "../fieldpath/value.ts";
@@ -18,6 +18,7 @@ import { reconcileFieldSetWithSchema } from "../typed/reconcile.ts";
 import { removeItems } from "../typed/remove.ts";
 import { computeFieldSet } from "../typed/toFieldSet.ts";
 import { printValidationProblems, validate } from "../typed/validate.ts";
+import { groupBy } from "../util/collections.ts";
 
 /** The fields that one field manager owns, and the API version at which they were recorded. */
 export interface VersionedSet {

@@ -1,4 +1,4 @@
-import { binarySearch } from "../fieldpath/collections.ts";
+import { binarySearch } from "../util/collections.ts";
 
 /**
  * Exact reimplementations of Go's two sort algorithms. With an inconsistent comparator the result depends on the algorithm: kubectl sorts

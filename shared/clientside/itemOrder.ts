@@ -4,8 +4,8 @@
  * Counterpart in Go: strategicpatch `normalizeElementOrder` and what it calls, and parts of the package `sort`.
  */
 
-import { groupBy } from "../fieldpath/collections.ts";
 import { isMap, type Value, type ValueList } from "../fieldpath/value.ts";
+import { groupBy } from "../util/collections.ts";
 import { sortLikeGoSliceStable } from "./goSort.ts";
 import { findByMergeKey, type PatchTraversal, patchDirectiveKey, requireMergeKey } from "./patching.ts";
 

@@ -4,10 +4,10 @@
  * Counterpart in Go: strategicpatch `mergeMap`, `mergeSlice`, `mergePatchIntoOriginal`.
  */
 
-import { groupBy } from "../fieldpath/collections.ts";
 import { equalValues } from "../fieldpath/compare.ts";
 import { isList, isMap, mapItems, mapValues, type Value, type ValueList, type ValueMap, valueAt, withEntry } from "../fieldpath/value.ts";
 import type { SchemaType, StructField, TypeRef } from "../schema/model.ts";
+import { groupBy } from "../util/collections.ts";
 import { dedupeScalarsInPlace, getItemKey, type ListItemIdentity, orderMergedItems } from "./itemOrder.ts";
 import {
   abortAsUnpredictable,

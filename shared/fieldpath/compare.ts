@@ -4,7 +4,7 @@
  * Counterpart in Go: structured-merge-diff `value.Compare`.
  */
 
-import { compareLists } from "./collections.ts";
+import { compareLists } from "../util/collections.ts";
 import { isList, isMap, type Value, type ValueList, type ValueMap, valueAt } from "./value.ts";
 
 /** Compares two values for sorting. Values of different types are ordered number < string < boolean < list < map < null. */

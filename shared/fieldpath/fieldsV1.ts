@@ -4,7 +4,7 @@
  * everything below, `null` stands for `{}`. Writing is canonical: elements in order, `.` first, no white space.
  * Counterpart in Go: fieldpath `Set.FromJSON`, `Set.ToJSON` (serialize.go).
  */
-import { memoize } from "./collections.ts";
+import { memoize } from "../util/collections.ts";
 import { printJsonString } from "./json.ts";
 import { JsonError } from "./jsonReader.ts";
 import { type PathElement, parsePathElement, serializePathElement } from "./pathElement.ts";

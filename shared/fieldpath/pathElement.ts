@@ -4,7 +4,7 @@
  * Counterpart in Go: fieldpath `PathElement`, serialize-pe.go.
  */
 
-import { compareLists } from "./collections.ts";
+import { compareLists } from "../util/collections.ts";
 import { compareUtf8Strings, compareValues } from "./compare.ts";
 import { internKey } from "./internKey.ts";
 import { printJson, printJsonString } from "./json.ts";

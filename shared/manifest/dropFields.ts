@@ -5,9 +5,9 @@
  * Comments on removed lines, or indented below a removed entry, are removed too.
  */
 
-import { getOrCompute } from "../fieldpath/collections.ts";
 import type { FieldPath } from "../fieldpath/pathElement.ts";
 import type { SchemaType } from "../schema/model.ts";
+import { getOrCompute } from "../util/collections.ts";
 import type { CollectionEntry, CollectionNode, YamlNode } from "../yaml/node.ts";
 import { endOfLine, findNextLineStart, startOfLine } from "./lineIndex.ts";
 import { type FieldOccurrence, findFieldOccurrences, findKeyEntries, getEntryRange } from "./locate.ts";

@@ -1,4 +1,4 @@
-import { binarySearch } from "../fieldpath/collections.ts";
+import { binarySearch } from "../util/collections.ts";
 /**
  * A zero-based line and column. Columns count UTF-16 code units, as in JavaScript and LSP. Lines end with LF, CRLF or a lone CR. Offsets
  * outside the text are clamped.

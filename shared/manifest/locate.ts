@@ -3,13 +3,14 @@
  * sets it. Later map entries win, and merged entries count at the position of the `<<`.
  * Invariant: results depend only on the text and the schema.
  */
-import { groupBy, memoize } from "../fieldpath/collections.ts";
+
 import { printJson } from "../fieldpath/json.ts";
 import { comparePathElements, equalPaths, type FieldPath, field, type PathElement } from "../fieldpath/pathElement.ts";
 import type { ValueList } from "../fieldpath/value.ts";
 import type { SchemaType } from "../schema/model.ts";
 import { getChildType } from "../typed/atPath.ts";
 import { listItemPathElements } from "../typed/listItem.ts";
+import { groupBy, memoize } from "../util/collections.ts";
 import {
   type AliasNode,
   type CollectionEntry,

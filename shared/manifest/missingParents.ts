@@ -1,10 +1,11 @@
 /** Turns writes below a map or list that the manifest lacks into one write of that map or list. */
-import { groupBy } from "../fieldpath/collections.ts";
+
 import type { FieldPath } from "../fieldpath/pathElement.ts";
 import { printPath } from "../fieldpath/printPath.ts";
 import { asMap, type Value } from "../fieldpath/value.ts";
 import type { SchemaType } from "../schema/model.ts";
 import { findExistingPathPrefix } from "../typed/atPath.ts";
+import { groupBy } from "../util/collections.ts";
 import type { ManifestObject } from "./model.ts";
 
 interface Write {

@@ -1,7 +1,7 @@
 /** Makes a new list item look like the items around it: their flow or block style, their key order and their quotes. */
 import { isMap, isScalar, isSeq, Scalar } from "yaml";
-import { groupBy } from "../fieldpath/collections.ts";
 import { isList, isMap as isValueMap, type Value } from "../fieldpath/value.ts";
+import { groupBy } from "../util/collections.ts";
 import type { CollectionNode, ListNode, YamlNode } from "../yaml/node.ts";
 import { printFlowStyleYaml, printYaml, type YamlStyler } from "./printYaml.ts";
 

@@ -4,12 +4,13 @@
  * So is any text that reached the cluster unchanged, or that a known deployer sends as it is.
  * Invariant: reads the source text, because the object's value has Secrets masked, and takes linear time even on hostile input.
  */
-import { memoize } from "../fieldpath/collections.ts";
+
 import { equalValues } from "../fieldpath/compare.ts";
 import type { FieldPath } from "../fieldpath/pathElement.ts";
 import { isList, isMap, type Value } from "../fieldpath/value.ts";
 import type { SchemaType } from "../schema/model.ts";
 import { valueAtPath } from "../typed/atPath.ts";
+import { memoize } from "../util/collections.ts";
 import { resolveAlias, type YamlNode } from "../yaml/node.ts";
 import { findFieldOccurrences } from "./locate.ts";
 import type { ManifestObject } from "./model.ts";

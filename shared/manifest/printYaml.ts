@@ -12,9 +12,9 @@ import {
   type ToStringOptions,
 } from "yaml";
 import { stringTag } from "yaml/util";
-import { getOrCompute } from "../fieldpath/collections.ts";
 import { toUnicodeEscape } from "../fieldpath/json.ts";
 import { isMap, type Value } from "../fieldpath/value.ts";
+import { getOrCompute } from "../util/collections.ts";
 import { YamlError } from "../yaml/node.ts";
 import { parseYaml } from "../yaml/parseYaml.ts";
 import { evaluateTrees } from "./documents.ts";

@@ -4,13 +4,13 @@
  * masked value of a Secret is never written.
  */
 
-import { groupBy } from "../fieldpath/collections.ts";
 import { equalValues } from "../fieldpath/compare.ts";
 import { printJson, printJsonString } from "../fieldpath/json.ts";
 import type { FieldPath } from "../fieldpath/pathElement.ts";
 import { isList, isMap, someString, type Value, type ValueList } from "../fieldpath/value.ts";
 import type { SchemaType } from "../schema/model.ts";
 import { valueAtPath } from "../typed/atPath.ts";
+import { groupBy } from "../util/collections.ts";
 import type { CollectionEntry, CollectionNode, ListNode, YamlNode } from "../yaml/node.ts";
 import { applyEdits } from "./applyEdits.ts";
 import { findEndAfterComments } from "./dropFields.ts";

@@ -1,8 +1,8 @@
 /** Works out who changed a field on which the file and the cluster disagree. Without a proven base, the answer is "unknown". */
 
-import { memoize } from "../fieldpath/collections.ts";
 import type { FieldPath } from "../fieldpath/pathElement.ts";
 import type { Value } from "../fieldpath/value.ts";
+import { memoize } from "../util/collections.ts";
 import { readStoredValue } from "./history/earlierVersions.ts";
 import { findFieldBase, isSameValue } from "./history/fieldBase.ts";
 import { isFilledInLater } from "./history/lastWrite.ts";

@@ -3,13 +3,13 @@
 import { kubectlManager } from "../apply/lastApplied.ts";
 import type { ManagedFieldsEntry } from "../apply/model.ts";
 import { stripMeta } from "../apply/stripMeta.ts";
-import { memoize } from "../fieldpath/collections.ts";
 import type { FieldPath } from "../fieldpath/pathElement.ts";
 import { difference, emptySet, type FieldSet, hasAtOrBelow, iteratePaths, leaves, union } from "../fieldpath/set.ts";
 import type { Value } from "../fieldpath/value.ts";
 import { containsPlaceholder, hasPlaceholderAtOrBelow } from "../manifest/placeholders.ts";
 import { valueAtPath } from "../typed/atPath.ts";
 import { computeFieldSet } from "../typed/toFieldSet.ts";
+import { memoize } from "../util/collections.ts";
 import { getTrackingLabelManager, isMetadataAddedByManager } from "./deployers.ts";
 import { forcesConflicts } from "./managers.ts";
 import { computeAppliedLeafFields, findAppliersManagedFieldsEntry } from "./owners.ts";

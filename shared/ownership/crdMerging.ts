@@ -4,7 +4,7 @@
  */
 import { type FieldPath, field, fieldPath } from "../fieldpath/pathElement.ts";
 import { isMap, listAt, maxNestingDepth, stringAt, type Value, type ValueMap, valueAt } from "../fieldpath/value.ts";
-import { formatList } from "./words.ts";
+import { formatList } from "../util/text.ts";
 
 /** One version of a CRD. */
 export interface CrdVersion {

@@ -1,9 +1,9 @@
 /** The Helm releases of a cluster, as far as the metadata of their objects shows them. */
 
-import { groupBy } from "../fieldpath/collections.ts";
 import type { Value } from "../fieldpath/value.ts";
 import { type HelmRelease, isKeptByResourcePolicy, readChartLabel } from "../manifest/helmMetadata.ts";
 import type { ObjectKey } from "../manifest/model.ts";
+import { groupBy } from "../util/collections.ts";
 import { findOwningHelmRelease } from "./owningRelease.ts";
 
 export interface ReleaseMember {

@@ -4,8 +4,8 @@
  */
 
 import type { ManagerIdentity } from "../apply/model.ts";
-import { groupBy } from "../fieldpath/collections.ts";
 import type { ConfigurableRole, PathRule } from "../manifest/pathRules.ts";
+import { groupBy } from "../util/collections.ts";
 import type { ForceConflictsOption, ManagerKind, ManagerProfile, ManagerTrait } from "./managerTable.ts";
 import { argoSetManager, externalSecretManagerPrefix, managerProfiles, pipelineWords, traitsByManagerKind } from "./managerTable.ts";
 import type { ApplyMethod, ManagerNameSettings } from "./snapshot.ts";

@@ -10,7 +10,6 @@ import { kubectlManager, lastAppliedAnnotation, lastAppliedPath } from "../apply
 import { withoutManagedFields } from "../apply/liveObject.ts";
 import { decodeManagedFields, encodeManagedFields, serializeManagerIdentity } from "../apply/managedFields.ts";
 import type { ManagedFieldsEntry } from "../apply/model.ts";
-import { memoize } from "../fieldpath/collections.ts";
 import { compareUtf8Strings } from "../fieldpath/compare.ts";
 import { type FieldPath, isAtOrBelow } from "../fieldpath/pathElement.ts";
 import { createFieldSet, fieldSetFromPaths, has, iteratePaths, leaves, union } from "../fieldpath/set.ts";
@@ -21,6 +20,7 @@ import { compare } from "../typed/compare.ts";
 import { mergeValidatedValues } from "../typed/merge.ts";
 import { extractItems } from "../typed/remove.ts";
 import { computeFieldSet } from "../typed/toFieldSet.ts";
+import { memoize } from "../util/collections.ts";
 import { getLiveWithAdoptedEntries } from "./deployers.ts";
 import { findDroppedFields, type RemovedField } from "./fields/droppedFields.ts";
 import { forcesConflicts, getForceConflictsOption } from "./managers.ts";

@@ -2,11 +2,11 @@
 
 import type { ManagedFieldsEntry } from "../apply/model.ts";
 import { refuseFailedPrecondition } from "../apply/refusals.ts";
-import { memoize } from "../fieldpath/collections.ts";
 import { type FieldPath, fieldPath } from "../fieldpath/pathElement.ts";
 import { isList, valueAt } from "../fieldpath/value.ts";
 import { findMetadataTypeError } from "../manifest/kubectlValues.ts";
 import { hasPlaceholderAtOrBelow, mayResolveToLiveValue } from "../manifest/placeholders.ts";
+import { memoize } from "../util/collections.ts";
 import { findQuotaRefusals } from "./admission/objectQuotas.ts";
 import { listSnapshotsPerApplier } from "./appliers/inferApplier.ts";
 import { isEntryAdoptedByApplier } from "./deployers.ts";

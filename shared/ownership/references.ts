@@ -1,6 +1,7 @@
 /** The table of references between objects: what an object needs, and what it offers. Findings and navigation both read it. */
-import { getOrCompute } from "../fieldpath/collections.ts";
+
 import { asMap, isList, isMap, listAt, listScalars, stringAt, type Value, valueAt } from "../fieldpath/value.ts";
+import { getOrCompute } from "../util/collections.ts";
 
 /** An object as a reference names it. `pointer` is the JSON pointer of the field that holds the name. */
 export interface Target {

@@ -1,7 +1,6 @@
 /** Reads from a managedFields entry what its manager does, whatever its name. It needs no values, so metadata alone is enough. */
 
 import type { ManagedFieldsEntry } from "../apply/model.ts";
-import { memoize } from "../fieldpath/collections.ts";
 import type { FieldPath } from "../fieldpath/pathElement.ts";
 import { fieldPath, isAtOrBelow } from "../fieldpath/pathElement.ts";
 import type { FieldSet } from "../fieldpath/set.ts";
@@ -18,6 +17,7 @@ import {
   subsetAt,
 } from "../fieldpath/set.ts";
 import { stringAt } from "../fieldpath/value.ts";
+import { memoize } from "../util/collections.ts";
 import { namesDeployerUnit } from "./deployers.ts";
 import { findKnownManager, getTypicalKind } from "./managers.ts";
 import type { ManagerKind } from "./managerTable.ts";

@@ -10,10 +10,10 @@
  */
 
 import type { ManagedFieldsEntry, ManagerIdentity } from "../apply/model.ts";
-import { getOrCompute, memoize } from "../fieldpath/collections.ts";
 import { fieldPath } from "../fieldpath/pathElement.ts";
 import { createFieldSet, emptySet, equalSets, type FieldSet, hasAtOrBelow, intersection, size } from "../fieldpath/set.ts";
 import type { ConfigurableRole } from "../manifest/pathRules.ts";
+import { getOrCompute, memoize } from "../util/collections.ts";
 import { listContestedChanges } from "./fields/ownershipChanges.ts";
 import {
   findConfiguredRole,

@@ -11,12 +11,13 @@ import { iteratePaths, listTopmostPaths, union } from "../fieldpath/set.ts";
 import type { Value } from "../fieldpath/value.ts";
 import { typeAtPath, valueAtPath } from "../typed/atPath.ts";
 import { compare } from "../typed/compare.ts";
+import { formatList } from "../util/text.ts";
 import { findScalarNotationDifference } from "./compareValues.ts";
 import { serverSetMetadataFields } from "./fields/exportLeftovers.ts";
 import { diffOwnership } from "./fields/ownershipChanges.ts";
 import { type Prediction, predictWithoutDeployerSteps } from "./predict.ts";
 import { type DryRunOutcome, decodeLiveObject, type Snapshot, type StatusCause } from "./snapshot.ts";
-import { formatList, formatShortValue } from "./words.ts";
+import { formatShortValue } from "./words.ts";
 import { withDefaults } from "./writes/defaults.ts";
 
 /** One difference between the server's response and the prediction. */

@@ -3,8 +3,9 @@
  * Invariant: a type that is missing from the table has no such fields, or is not a Go type. scripts/goFields generates the table.
  * Counterpart in Go: the `json` tags of the types in k8s.io/api, from which the table is generated.
  */
-import { getOrCompute } from "../fieldpath/collections.ts";
+
 import { fromPlainJson, type Value } from "../fieldpath/value.ts";
+import { getOrCompute } from "../util/collections.ts";
 import data from "./goFields.json" with { type: "json" };
 import type { SchemaType, TypeRef } from "./model.ts";
 

@@ -4,10 +4,11 @@
  * Invariant: each schema is scanned for such lists only once.
  * Counterpart in Go: the relationship that typed `merge.go` and `compare.go` do not know.
  */
-import { memoize } from "../fieldpath/collections.ts";
+
 import type { Value } from "../fieldpath/value.ts";
 import type { Atom, Schema, SchemaType, TypeRef } from "../schema/model.ts";
 import { findValueTypeForKey, resolveTypeRef, selectTypeMatchingValue } from "../schema/resolve.ts";
+import { memoize } from "../util/collections.ts";
 import { groupItemsByPathElement } from "./listItem.ts";
 
 /** Whether values of the type may hold unmergeable lists. */

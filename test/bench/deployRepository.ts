@@ -7,9 +7,9 @@ import { readInputs } from "../../server/cli/inputs/inputs.ts";
 import { openUnitTree } from "../../server/commit/selection/openUnitTree.ts";
 import { createWorkspaceFiles } from "../../server/io/files/files.ts";
 import { createCatalog } from "../../server/repository/catalog/catalog.ts";
-import { groupBy } from "../../shared/fieldpath/collections.ts";
 import { printJson } from "../../shared/fieldpath/json.ts";
 import { defaultSettings } from "../../shared/settings.ts";
+import { groupBy } from "../../shared/util/collections.ts";
 import type { ClusterClient, ClusterObject } from "../cluster/connect.ts";
 
 interface BuiltKustomization {

@@ -1,6 +1,6 @@
 import { dropFields } from "../../../shared/manifest/dropFields.ts";
 import { findServerSetFields } from "../../../shared/ownership/fields/exportLeftovers.ts";
-import { formatCount } from "../../../shared/ownership/words.ts";
+import { formatCount } from "../../../shared/util/text.ts";
 import type { FixProvider } from "./fix.ts";
 import { keepsWritingField } from "./leaveField.ts";
 import { isExportedFromCluster } from "./unowned/candidates.ts";

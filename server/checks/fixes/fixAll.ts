@@ -1,10 +1,10 @@
 /** Implements the fix-all action: combines the preferred fixes of a document's findings into one edit. */
 
-import { groupBy } from "../../../shared/fieldpath/collections.ts";
 import { sortEdits } from "../../../shared/manifest/applyEdits.ts";
 import { computeRemovalEdits } from "../../../shared/manifest/dropFields.ts";
 import { rangesTouch } from "../../../shared/manifest/model.ts";
 import type { Snapshot } from "../../../shared/ownership/snapshot.ts";
+import { groupBy } from "../../../shared/util/collections.ts";
 import type { FindingToFix, OfferedFix } from "./fix.ts";
 import { proposePreferredFixes } from "./fixes.ts";
 import { causesNewError, simulateEdits } from "./simulate.ts";

@@ -4,7 +4,8 @@ import { findDroppedExceptRekeyed, type RemovedField } from "../../../shared/own
 import { findMissingIgnoredFields } from "../../../shared/ownership/fields/missingIgnoredFields.ts";
 import { areAllAutomaticWriters } from "../../../shared/ownership/roles.ts";
 import { findAncestorGroup } from "../../../shared/ownership/text/groupByAncestor.ts";
-import { formatCount, formatShortValue } from "../../../shared/ownership/words.ts";
+import { formatShortValue } from "../../../shared/ownership/words.ts";
+import { formatCount } from "../../../shared/util/text.ts";
 import { isLeftToOwner } from "../rules/advice/lastApplied.ts";
 import type { FindingToFix, FixProvider } from "./fix.ts";
 import { fitFieldIntoTitle } from "./titles.ts";

@@ -4,8 +4,9 @@ import { valueAt } from "../../../shared/fieldpath/value.ts";
 import type { FieldValueWrite } from "../../../shared/manifest/writeValues.ts";
 import { findRekeyedItems } from "../../../shared/ownership/fields/droppedFields.ts";
 import { findIncompleteMergeKeys } from "../../../shared/ownership/fields/partialKeys.ts";
-import { formatList, formatShortValue } from "../../../shared/ownership/words.ts";
+import { formatShortValue } from "../../../shared/ownership/words.ts";
 import { valueAtPath } from "../../../shared/typed/atPath.ts";
+import { formatList } from "../../../shared/util/text.ts";
 import type { FindingToFix, FixProvider } from "./fix.ts";
 import { fitTextIntoTitle } from "./titles.ts";
 

@@ -1,6 +1,6 @@
 import { has } from "../../../shared/fieldpath/set.ts";
 import type { Snapshot } from "../../../shared/ownership/snapshot.ts";
-import { formatCount, formatList } from "../../../shared/ownership/words.ts";
+import { formatCount, formatList } from "../../../shared/util/text.ts";
 import { planLeftoverRetirement } from "../rules/removals/leftBehind.ts";
 import { findHalfRemovedItem, planExclusionRetirement } from "../rules/retirement/conflictAdvice.ts";
 import { isAnonymous, planRetirement, type Retirement } from "../rules/retirement/planRetirement.ts";

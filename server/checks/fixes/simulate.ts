@@ -1,6 +1,5 @@
 /** Simulates a fix without applying it: builds the snapshot that would result, and runs the rules on that snapshot. */
 
-import { memoize } from "../../../shared/fieldpath/collections.ts";
 import { printPath } from "../../../shared/fieldpath/printPath.ts";
 import { applyEdits } from "../../../shared/manifest/applyEdits.ts";
 import type { TextEdit } from "../../../shared/manifest/model.ts";
@@ -10,6 +9,7 @@ import { assumeNoManagedFields } from "../../../shared/ownership/predict.ts";
 import { maskSecret, mentionsSecretKind } from "../../../shared/ownership/secrets.ts";
 import type { Snapshot } from "../../../shared/ownership/snapshot.ts";
 import { listCreationProblems } from "../../../shared/ownership/validation/creation.ts";
+import { memoize } from "../../../shared/util/collections.ts";
 import { hashWithProcessKey } from "../../io/files/processDigest.ts";
 import { listProblems } from "../rules/check.ts";
 

@@ -7,8 +7,8 @@ import { isFilledByClusterIfOmitted } from "../../../shared/ownership/fields/inj
 import { getUpToDateLiveObject, type Snapshot } from "../../../shared/ownership/snapshot.ts";
 import { compareCollections } from "../../../shared/ownership/text/changeText.ts";
 import { findImmutableFieldChanges } from "../../../shared/ownership/validation/immutable.ts";
-import { formatList } from "../../../shared/ownership/words.ts";
 import { valueAtPath } from "../../../shared/typed/atPath.ts";
+import { formatList } from "../../../shared/util/text.ts";
 import type { FixProvider } from "./fix.ts";
 import { buildLiveValueEdits } from "./keepLive/writeLiveValue.ts";
 import { fitFieldIntoTitle, fitValueIntoTitle } from "./titles.ts";

@@ -6,7 +6,7 @@ import type { TextEdit } from "../../../shared/manifest/model.ts";
 import { emptiesParent, findUnsettledField, type UnsettledField } from "../../../shared/ownership/comparison/settling.ts";
 import { predictStoredObject } from "../../../shared/ownership/comparison/storedObject.ts";
 import type { Snapshot } from "../../../shared/ownership/snapshot.ts";
-import { pluralize } from "../../../shared/ownership/words.ts";
+import { pluralize } from "../../../shared/util/text.ts";
 import type { FixProposal, FixProvider } from "./fix.ts";
 import { simulateEdits } from "./simulate.ts";
 import { fitFieldIntoTitle, fitValueIntoTitle } from "./titles.ts";

@@ -2,8 +2,9 @@
 import { equalPaths, type FieldPath } from "../../../shared/fieldpath/pathElement.ts";
 import { listContestedChanges } from "../../../shared/ownership/fields/ownershipChanges.ts";
 import type { Snapshot } from "../../../shared/ownership/snapshot.ts";
-import { formatCount, formatOwnerNames, formatShortFieldPath } from "../../../shared/ownership/words.ts";
+import { formatOwnerNames, formatShortFieldPath } from "../../../shared/ownership/words.ts";
 import { findExistingPathPrefix } from "../../../shared/typed/atPath.ts";
+import { formatCount } from "../../../shared/util/text.ts";
 import { escapeMarkdown, formatCode } from "../printers/markdown.ts";
 
 /**

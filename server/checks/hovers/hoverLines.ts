@@ -18,18 +18,11 @@ import { findContestedField, predict } from "../../../shared/ownership/predict.t
 import { mergeStringDataIntoData } from "../../../shared/ownership/secrets.ts";
 import type { LiveObject, Snapshot } from "../../../shared/ownership/snapshot.ts";
 import { describeValueChange } from "../../../shared/ownership/text/changeText.ts";
-import {
-  capitalize,
-  describeLiveSource,
-  describeReadTime,
-  formatAge,
-  formatList,
-  formatShortValue,
-  ignoredStatusStatement,
-} from "../../../shared/ownership/words.ts";
+import { describeLiveSource, describeReadTime, formatShortValue, ignoredStatusStatement } from "../../../shared/ownership/words.ts";
 import { compareLiveValueWithDefault } from "../../../shared/ownership/writes/defaults.ts";
 import type { SchemaType } from "../../../shared/schema/model.ts";
 import { findExistingPathPrefix, typeAtPath, valueAtPath } from "../../../shared/typed/atPath.ts";
+import { capitalize, formatAge, formatList } from "../../../shared/util/text.ts";
 import { describeApplierOfObject } from "../printers/applierText.ts";
 import { findStoredSecretPath, toStoredEntries } from "../printers/fieldOwners.ts";
 import { escapeMarkdown, formatCode } from "../printers/markdown.ts";

@@ -8,15 +8,9 @@ import { describeMergeStrategy, findFieldOwners, isEntryOfApplier } from "../../
 import type { RoleContext } from "../../../shared/ownership/roles.ts";
 import { describeRole } from "../../../shared/ownership/roles.ts";
 import type { KindInfo, LiveObject, Snapshot } from "../../../shared/ownership/snapshot.ts";
-import {
-  formatAge,
-  formatCount,
-  formatList,
-  formatOwnerNames,
-  formatShortFieldPath,
-  formatShortValue,
-} from "../../../shared/ownership/words.ts";
+import { formatOwnerNames, formatShortFieldPath, formatShortValue } from "../../../shared/ownership/words.ts";
 import { typeAtPath, valueAtPath } from "../../../shared/typed/atPath.ts";
+import { formatAge, formatCount, formatList } from "../../../shared/util/text.ts";
 import { escapeMarkdown, formatCode } from "../printers/markdown.ts";
 
 /** A live object with the context needed to name its managers. */

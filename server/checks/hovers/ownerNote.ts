@@ -6,8 +6,9 @@ import { isList, isMap, type Value } from "../../../shared/fieldpath/value.ts";
 import { getManagerDisplayName } from "../../../shared/ownership/managers.ts";
 import { findAtomicAncestor, isEntryOfApplier } from "../../../shared/ownership/owners.ts";
 import type { Snapshot } from "../../../shared/ownership/snapshot.ts";
-import { formatList, formatShortValue, pluralize, toSanitizedLine, truncate } from "../../../shared/ownership/words.ts";
+import { formatShortValue } from "../../../shared/ownership/words.ts";
 import type { FieldOwners } from "../../../shared/protocol/owners.ts";
+import { formatList, pluralize, toSanitizedLine, truncate } from "../../../shared/util/text.ts";
 import { findStoredSecretPath, listFieldOwners } from "../printers/fieldOwners.ts";
 
 const maxNoteLength = 60;

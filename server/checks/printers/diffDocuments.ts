@@ -1,6 +1,6 @@
 /** The two documents of the editor's diff view, shared by the apply preview, the dry run, migrations and explained writes. */
 import type { FieldPath } from "../../../shared/fieldpath/pathElement.ts";
-import { toSanitizedLine } from "../../../shared/ownership/words.ts";
+import { toSanitizedLine } from "../../../shared/util/text.ts";
 import { type ObjectBeforeAndAfter, printBeforeAndAfter } from "./stateDiff.ts";
 
 export interface DiffAnnotations {

@@ -7,7 +7,6 @@ import { extractAppliedConfiguration } from "../../../shared/apply/extractApplie
 import { serializeManagerIdentity } from "../../../shared/apply/managedFields.ts";
 import type { ManagedFieldsEntry } from "../../../shared/apply/model.ts";
 import { predictApply } from "../../../shared/apply/predictApply.ts";
-import { groupBy } from "../../../shared/fieldpath/collections.ts";
 import { equalValues } from "../../../shared/fieldpath/compare.ts";
 import { type FieldPath, isAtOrBelow, pathsOverlap } from "../../../shared/fieldpath/pathElement.ts";
 import { difference, emptySet, type FieldSet, iteratePaths, leaves, listTopmostPaths, union } from "../../../shared/fieldpath/set.ts";
@@ -19,18 +18,12 @@ import { compareCollections, describeItemsOrKeys } from "../../../shared/ownersh
 import { shortenDifferingValues } from "../../../shared/ownership/text/differingText.ts";
 import { formatFieldPaths } from "../../../shared/ownership/text/groupByAncestor.ts";
 import { serverSetMetadataPaths } from "../../../shared/ownership/verification.ts";
-import {
-  capitalize,
-  formatCount,
-  formatList,
-  formatShortFieldPath,
-  formatShortValue,
-  getObjectNameWithoutContext,
-  pluralize,
-} from "../../../shared/ownership/words.ts";
+import { formatShortFieldPath, formatShortValue, getObjectNameWithoutContext } from "../../../shared/ownership/words.ts";
 import { predictWrite, type WriteRequest } from "../../../shared/ownership/writes/predictWrite.ts";
 import { valueAtPath } from "../../../shared/typed/atPath.ts";
 import { compare } from "../../../shared/typed/compare.ts";
+import { groupBy } from "../../../shared/util/collections.ts";
+import { capitalize, formatCount, formatList, pluralize } from "../../../shared/util/text.ts";
 import { composeDiff } from "./diffDocuments.ts";
 import { describeMaskedSecrets } from "./liveObject.ts";
 

@@ -7,8 +7,8 @@ import { isList, isMap, mapChildren, stringAt, type Value } from "../../../share
 import { printYaml } from "../../../shared/manifest/printYaml.ts";
 import { describeMergeStrategy } from "../../../shared/ownership/owners.ts";
 import { renameStringDataToData } from "../../../shared/ownership/secrets.ts";
-import { formatList, toSanitizedLine } from "../../../shared/ownership/words.ts";
 import { listValueChildren, type MapFieldOrListItem } from "../../../shared/typed/atPath.ts";
+import { formatList, toSanitizedLine } from "../../../shared/util/text.ts";
 import { describeMaskedSecrets, isTooLargeToPrint, type LiveObjectWithSchema, orderKeysForDisplay } from "./liveObject.ts";
 
 const clientSideOnlyFields = createFieldSet(

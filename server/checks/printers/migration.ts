@@ -6,7 +6,8 @@ import { conflictsOnlyWithMigratedEntries, predictMigration, type ServerSideMigr
 import type { FieldConflict } from "../../../shared/ownership/predict.ts";
 import type { Snapshot } from "../../../shared/ownership/snapshot.ts";
 import { describeValueChange } from "../../../shared/ownership/text/changeText.ts";
-import { describeLiveSource, formatCount, formatList, formatShortFieldPath, pluralize } from "../../../shared/ownership/words.ts";
+import { describeLiveSource, formatShortFieldPath } from "../../../shared/ownership/words.ts";
+import { formatCount, formatList, pluralize } from "../../../shared/util/text.ts";
 import { composeDiff } from "./diffDocuments.ts";
 
 /** Lists the effects in order, such as "will fail: …" or "will cut replicas from 5 to 1, the default". Never empty. */

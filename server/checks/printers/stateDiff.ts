@@ -6,9 +6,9 @@ import { isList, isMap, type Value, type ValueMap, valueAt } from "../../../shar
 import { createLineIndex, type LineIndex } from "../../../shared/manifest/lineIndex.ts";
 import { printYaml } from "../../../shared/manifest/printYaml.ts";
 import { convertMaskedStringData, describeMaskTokens } from "../../../shared/ownership/secrets.ts";
-import { formatCount, replaceUnsafeCharacters } from "../../../shared/ownership/words.ts";
 import type { SchemaType } from "../../../shared/schema/model.ts";
 import { getChildValue, listValueChildren, type MapFieldOrListItem } from "../../../shared/typed/atPath.ts";
+import { formatCount, replaceUnsafeCharacters } from "../../../shared/util/text.ts";
 import type { YamlNode } from "../../../shared/yaml/node.ts";
 import { parseYaml } from "../../../shared/yaml/parseYaml.ts";
 import { describeCiphertext } from "./ciphertext.ts";

@@ -5,7 +5,7 @@ import {
   describeDryRunDifference,
   isExpectedDryRunDifference,
 } from "../../../shared/ownership/verification.ts";
-import { capitalize, formatCount } from "../../../shared/ownership/words.ts";
+import { capitalize, formatCount } from "../../../shared/util/text.ts";
 
 /** The maximum number of differences listed individually. */
 const maxDifferences = 20;

@@ -14,7 +14,8 @@ import { attributeCollectionChanges } from "../../../shared/ownership/mergeBase.
 import { isAppliersSecondaryEntry, isEntryOfApplier } from "../../../shared/ownership/owners.ts";
 import { classifyManager, listUnknownManagers } from "../../../shared/ownership/roles.ts";
 import { compareCollections, describeItemsOrKeys, explainEquivalentValues } from "../../../shared/ownership/text/changeText.ts";
-import { capitalize, formatList, formatOwnerNames, formatShortValue } from "../../../shared/ownership/words.ts";
+import { formatOwnerNames, formatShortValue } from "../../../shared/ownership/words.ts";
+import { capitalize, formatList } from "../../../shared/util/text.ts";
 import { isFromChart } from "../rules/advice/charts.ts";
 import { describeForceDamage, isInjectedValue } from "../rules/advice/force.ts";
 import { adviseNarrowingIgnoreRule, adviseOnIgnoreRule } from "../rules/advice/ignoreRule.ts";

@@ -1,7 +1,8 @@
 /** Summarizes the consequences for many objects. What holds for several of them is said once. */
 
-import { groupBy } from "../../../shared/fieldpath/collections.ts";
-import { formatList, formatShortFieldPath } from "../../../shared/ownership/words.ts";
+import { formatShortFieldPath } from "../../../shared/ownership/words.ts";
+import { groupBy } from "../../../shared/util/collections.ts";
+import { formatList } from "../../../shared/util/text.ts";
 import type { ConsequenceCategory } from "./categories.ts";
 import { compareByCategory } from "./categories.ts";
 import type { Consequence } from "./consequences.ts";

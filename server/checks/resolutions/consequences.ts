@@ -28,11 +28,11 @@ import type { DifferingField } from "../../../shared/ownership/fields/valueDiffe
 import { splitDifference } from "../../../shared/ownership/fields/valueDifferences.ts";
 import type { Snapshot } from "../../../shared/ownership/snapshot.ts";
 import { getUpToDateLiveObject } from "../../../shared/ownership/snapshot.ts";
-import { formatCount } from "../../../shared/ownership/words.ts";
 import { isBuiltInKind } from "../../../shared/schema/bundled.ts";
 import type { SchemaType } from "../../../shared/schema/model.ts";
 import type { MapFieldOrListItem } from "../../../shared/typed/atPath.ts";
 import { listValueChildren, typeAtPath, valueAtPath } from "../../../shared/typed/atPath.ts";
+import { formatCount } from "../../../shared/util/text.ts";
 import { readReplicas } from "../rules/advice/dataLoss.ts";
 import type { ConsequenceCategory } from "./categories.ts";
 import { categorizeField, compareByCategory, destroysValue } from "./categories.ts";

@@ -1,6 +1,5 @@
 /** Finds the dispute behind a finding, and what is known of the other managers' habits. */
 
-import { getOrCompute, memoize } from "../../../shared/fieldpath/collections.ts";
 import { equalValues } from "../../../shared/fieldpath/compare.ts";
 import type { FieldPath } from "../../../shared/fieldpath/pathElement.ts";
 import { equalPaths, fieldPath, isAtOrBelow } from "../../../shared/fieldpath/pathElement.ts";
@@ -25,6 +24,7 @@ import { mergeStringDataIntoData } from "../../../shared/ownership/secrets.ts";
 import type { Snapshot } from "../../../shared/ownership/snapshot.ts";
 import { getUpToDateLiveObject } from "../../../shared/ownership/snapshot.ts";
 import { valueAtPath } from "../../../shared/typed/atPath.ts";
+import { getOrCompute, memoize } from "../../../shared/util/collections.ts";
 import { isInjectedValue } from "../rules/advice/force.ts";
 import { isTightenedAfterInstall } from "../rules/advice/installOnly.ts";
 import { excludedField } from "../rules/deployment/excludedField.ts";

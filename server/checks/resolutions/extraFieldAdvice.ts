@@ -1,13 +1,14 @@
 /** Prints the advice about live fields that the file lacks: a former deployer's leftovers, and additions by hand. */
 
-import { groupBy } from "../../../shared/fieldpath/collections.ts";
 import { pathsOverlap } from "../../../shared/fieldpath/pathElement.ts";
 import type { Intent } from "../../../shared/intents.ts";
 import type { FieldValueWrite } from "../../../shared/manifest/writeValues.ts";
 import type { Advice } from "../../../shared/ownership/finding.ts";
 import type { Snapshot } from "../../../shared/ownership/snapshot.ts";
 import { formatFieldPaths } from "../../../shared/ownership/text/groupByAncestor.ts";
-import { capitalize, formatShortFieldPath, formatShortValue, pluralize } from "../../../shared/ownership/words.ts";
+import { formatShortFieldPath, formatShortValue } from "../../../shared/ownership/words.ts";
+import { groupBy } from "../../../shared/util/collections.ts";
+import { capitalize, pluralize } from "../../../shared/util/text.ts";
 import { adviseAddingField, isFromChart } from "../rules/advice/charts.ts";
 import { isSecretData } from "../rules/advice/secrets.ts";
 import { isInCurrentEntry, planLeftoverRetirement } from "../rules/removals/leftBehind.ts";

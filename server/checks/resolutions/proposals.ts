@@ -3,7 +3,6 @@
  * Invariants: no step writes a Secret's value into a file, or removes a list that holds the user's own items.
  */
 
-import { getOrCompute, memoize } from "../../../shared/fieldpath/collections.ts";
 import { equalValues } from "../../../shared/fieldpath/compare.ts";
 import { fieldPath, isAtOrBelow } from "../../../shared/fieldpath/pathElement.ts";
 import { isCollection } from "../../../shared/fieldpath/value.ts";
@@ -22,6 +21,7 @@ import type { Snapshot } from "../../../shared/ownership/snapshot.ts";
 import { findInvalidFields } from "../../../shared/ownership/validation/invalidFields.ts";
 import { findDefaultOfLiveField } from "../../../shared/ownership/writes/defaults.ts";
 import { isStoredAs } from "../../../shared/ownership/writes/threeWayMerge.ts";
+import { getOrCompute, memoize } from "../../../shared/util/collections.ts";
 import { toWrittenPath } from "../fixes/keepLive/writeLiveValue.ts";
 import { keepsLiveValue, withoutManifestFields } from "../fixes/leaveField.ts";
 import { hasPendingEdit } from "../rules/advice/ignoreRule.ts";

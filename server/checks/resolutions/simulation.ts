@@ -4,7 +4,6 @@
  */
 
 import { predictUpdate } from "../../../shared/apply/predictUpdate.ts";
-import { memoize } from "../../../shared/fieldpath/collections.ts";
 import { equalValues } from "../../../shared/fieldpath/compare.ts";
 import type { FieldPath } from "../../../shared/fieldpath/pathElement.ts";
 import { endsInMergeKey, equalPaths, pathsOverlap } from "../../../shared/fieldpath/pathElement.ts";
@@ -26,6 +25,7 @@ import type { ObjectState } from "../../../shared/ownership/writes/stateAfter.ts
 import { predictSettledState } from "../../../shared/ownership/writes/stateAfter.ts";
 import { isStoredAs } from "../../../shared/ownership/writes/threeWayMerge.ts";
 import { valueAtPath } from "../../../shared/typed/atPath.ts";
+import { memoize } from "../../../shared/util/collections.ts";
 import { toWrittenPath, withLiveValue } from "../fixes/keepLive/writeLiveValue.ts";
 import { breaksObjectCreation, causesNewFailure } from "../fixes/simulate.ts";
 import { onlyAddsTo } from "./dispute.ts";

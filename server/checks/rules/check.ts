@@ -4,7 +4,6 @@
  * else the finding of the rule listed first, which a later one may extend by its `consequence`.
  */
 
-import { memoize } from "../../../shared/fieldpath/collections.ts";
 import { printPath } from "../../../shared/fieldpath/printPath.ts";
 import { listSnapshotsPerApplier } from "../../../shared/ownership/appliers/inferApplier.ts";
 import { composeFindingMessage, type Finding, type FindingStatement } from "../../../shared/ownership/finding.ts";
@@ -19,6 +18,7 @@ import type { Snapshot } from "../../../shared/ownership/snapshot.ts";
 import { softenFindingForUnknownInputs } from "../../../shared/ownership/unknownInputs.ts";
 import { getDecisiveSnapshot } from "../../../shared/ownership/writes/decisiveWrite.ts";
 import { failsDriftCheck, hasCorrectedDrift } from "../../../shared/ownership/writes/driftCorrection.ts";
+import { memoize } from "../../../shared/util/collections.ts";
 import { adviseOnDispute } from "../resolutions/advice.ts";
 import { findDispute, mayBeDisputed } from "../resolutions/dispute.ts";
 import { findCommandHarm } from "./commands/harm.ts";

@@ -1,9 +1,9 @@
 /** An audit as text: the managers, what deserves a look, what was not checked, and the verdict. */
 import { styleText } from "node:util";
-import { groupBy } from "../../../shared/fieldpath/collections.ts";
-import { capitalize, formatCount, formatList, pluralize, truncate } from "../../../shared/ownership/words.ts";
 import { isBuiltInKind } from "../../../shared/schema/bundled.ts";
 import { getGroupKind } from "../../../shared/schema/kindNames.ts";
+import { groupBy } from "../../../shared/util/collections.ts";
+import { capitalize, formatCount, formatList, pluralize, truncate } from "../../../shared/util/text.ts";
 import { countColumns, sanitizeLine } from "../terminal/printable.ts";
 import type { Audit, AuditedObject, AuditGap, AuditScope, GoneVersion, HandEdit, ManagerSummary, SharedDeployment } from "./model.ts";
 import { composeBlameCommand, composeGoneVersionCommand } from "./nextCommands.ts";

@@ -1,8 +1,8 @@
 /** The one place where an audit asks for the roles of managers. */
 import type { ManagedFieldsEntry } from "../../../shared/apply/model.ts";
-import { withOwnMemoizedResults } from "../../../shared/fieldpath/collections.ts";
 import { classifyManager, type ManagerClassification } from "../../../shared/ownership/roles.ts";
 import type { LiveLookupResult, ManagerNameSettings } from "../../../shared/ownership/snapshot.ts";
+import { withOwnMemoizedResults } from "../../../shared/util/collections.ts";
 
 export interface ClassifiedEntry extends ManagerClassification {
   readonly entry: ManagedFieldsEntry;

@@ -1,7 +1,8 @@
 /** Counts the objects, kinds and roles of each field manager. */
-import { getOrCompute, groupBy } from "../../../shared/fieldpath/collections.ts";
+
 import { compareUtf8Strings } from "../../../shared/fieldpath/compare.ts";
 import type { ManagerRole } from "../../../shared/ownership/roles.ts";
+import { getOrCompute, groupBy } from "../../../shared/util/collections.ts";
 import type { ClassifiedEntry } from "./entryRoles.ts";
 import type { ManagerSummary } from "./model.ts";
 import { toManagerWrite } from "./objectFindings.ts";

@@ -1,6 +1,5 @@
 /** Finds what deserves a look in one object's managedFields. */
 import type { ManagedFieldsEntry } from "../../../shared/apply/model.ts";
-import { groupBy } from "../../../shared/fieldpath/collections.ts";
 import { equalPaths, type FieldPath, fieldPath } from "../../../shared/fieldpath/pathElement.ts";
 import { printPath } from "../../../shared/fieldpath/printPath.ts";
 import { iteratePaths, leaves } from "../../../shared/fieldpath/set.ts";
@@ -8,8 +7,10 @@ import { isBookkeepingField, isDeletionProtection, isTrackingLabel } from "../..
 import { readEntryTime } from "../../../shared/ownership/history/lastWrite.ts";
 import { getManagerDisplayName } from "../../../shared/ownership/managers.ts";
 import type { ManagerNameSettings } from "../../../shared/ownership/snapshot.ts";
-import { formatShortFieldPath, truncate } from "../../../shared/ownership/words.ts";
+import { formatShortFieldPath } from "../../../shared/ownership/words.ts";
 import { getApiGroup } from "../../../shared/schema/kindNames.ts";
+import { groupBy } from "../../../shared/util/collections.ts";
+import { truncate } from "../../../shared/util/text.ts";
 import type { ServedApis, ServedKind } from "../../io/cluster/ports.ts";
 import type { ClassifiedEntry } from "./entryRoles.ts";
 import type { AuditedObject, EditedField, GoneVersion, HandEdit, ManagerWrite, SharedDeployment } from "./model.ts";

@@ -4,7 +4,7 @@
  */
 import { findConfiguredRole, isConfigurableName } from "../../../shared/ownership/managers.ts";
 import type { ManagerNameSettings } from "../../../shared/ownership/snapshot.ts";
-import { formatCount, formatList, toSanitizedLine } from "../../../shared/ownership/words.ts";
+import { formatCount, formatList, toSanitizedLine } from "../../../shared/util/text.ts";
 import { printSafeJson, sanitizeLine } from "../terminal/printable.ts";
 import type { ManagerSummary } from "./model.ts";
 

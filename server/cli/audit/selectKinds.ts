@@ -1,8 +1,8 @@
 /** Chooses the kinds that an audit lists. */
 
 import { findMostSimilarName } from "../../../shared/ownership/text/nearestName.ts";
-import { formatList } from "../../../shared/ownership/words.ts";
 import { getApiGroup, getGroupKind, isNameOfKind } from "../../../shared/schema/kindNames.ts";
+import { formatList } from "../../../shared/util/text.ts";
 import type { ServedApis, ServedKind } from "../../io/cluster/ports.ts";
 import { exitCodes } from "../model.ts";
 import type { AuditGap } from "./model.ts";

@@ -1,7 +1,8 @@
 /** The words that an audit's reports share. */
-import { groupBy } from "../../../shared/fieldpath/collections.ts";
-import { formatAge, formatList } from "../../../shared/ownership/words.ts";
+
 import { getApiGroup } from "../../../shared/schema/kindNames.ts";
+import { groupBy } from "../../../shared/util/collections.ts";
+import { formatAge, formatList } from "../../../shared/util/text.ts";
 import type { ServedKind } from "../../io/cluster/ports.ts";
 import type { AuditedObject, AuditGap } from "./model.ts";
 

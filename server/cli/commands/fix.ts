@@ -2,7 +2,7 @@
  * The `fix` command: the CLI version of the editor's "Fix all" and "Remove Fields I Don't Own". It also writes live values back. It prints
  * a diff, and edits the files with `--write`.
  */
-import { formatCount } from "../../../shared/ownership/words.ts";
+import { formatCount } from "../../../shared/util/text.ts";
 import { countActions, listFindings } from "../../unit/plan/public.ts";
 import type { FileRewrite } from "../../unit/types/public.ts";
 import { chooseExitCode, failWith } from "../exitCode.ts";

@@ -3,7 +3,7 @@
  */
 import { statSync } from "node:fs";
 import path from "node:path";
-import { formatCount } from "../../../shared/ownership/words.ts";
+import { formatCount } from "../../../shared/util/text.ts";
 import { getErrorCode } from "../../io/files/public.ts";
 import { writeAtomically } from "../../io/files/writeAtomically.ts";
 import { chooseExitCode, failWith } from "../exitCode.ts";

@@ -3,7 +3,7 @@
 import path from "node:path";
 import { splitDocuments } from "../../../shared/manifest/documents.ts";
 import { parseDocument } from "../../../shared/manifest/parseDocument.ts";
-import { formatCount } from "../../../shared/ownership/words.ts";
+import { formatCount } from "../../../shared/util/text.ts";
 import { buildFails } from "../../checks/rules/public.ts";
 import { openOwnershipService } from "../../commit/planner/public.ts";
 import { isInShard } from "../../commit/selection/shards.ts";

@@ -1,7 +1,7 @@
 /** What a command line names for checking: the files of `-f`, the kustomization of `-k`, or the release of `--helm`. */
 
 import path from "node:path";
-import { formatList } from "../../../shared/ownership/words.ts";
+import { formatList } from "../../../shared/util/text.ts";
 import { createKustomizationUnit, listKustomizationFiles } from "../../repository/catalog/public.ts";
 import { hasKustomization, helmfileDiscovery } from "../../repository/deployers/public.ts";
 import type { CheckOptions } from "../flags/arguments.ts";

@@ -1,6 +1,6 @@
 /** What a report adds in a run with `--base`: that no cluster was asked, and the problems that the base already had. */
 import { createHash } from "node:crypto";
-import { formatCount, formatList } from "../../../shared/ownership/words.ts";
+import { formatCount, formatList } from "../../../shared/util/text.ts";
 import type { PlanRun } from "../model.ts";
 import { sanitizeLine } from "../terminal/printable.ts";
 import { type CiAnnotation, toRepositoryPath } from "./annotations.ts";

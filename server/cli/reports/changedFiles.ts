@@ -1,6 +1,6 @@
 /** Lists the changed files that were not checked, and the changes that no apply carries out, for each format of the report. */
 import { createHash } from "node:crypto";
-import { groupBy } from "../../../shared/fieldpath/collections.ts";
+import { groupBy } from "../../../shared/util/collections.ts";
 import { describeFileChange, describeUnappliedChange, selectListedFiles, selectUncountedFiles } from "../../unit/plan/public.ts";
 import type { PlanRun } from "../model.ts";
 import { sanitizeLine } from "../terminal/printable.ts";

@@ -3,9 +3,10 @@
  * Text from files and clusters appears only as code, where it cannot become markup or a mention.
  */
 
-import { groupBy } from "../../../shared/fieldpath/collections.ts";
 import { composeAdviceWithCommand, composeFindingHeadline } from "../../../shared/ownership/finding.ts";
-import { formatCount, formatObjectKey } from "../../../shared/ownership/words.ts";
+import { formatObjectKey } from "../../../shared/ownership/words.ts";
+import { groupBy } from "../../../shared/util/collections.ts";
+import { formatCount } from "../../../shared/util/text.ts";
 import {
   brokenReference,
   invalidValues,

@@ -1,6 +1,6 @@
 /** The diffs of a pull request comment. A change that several objects share is shown once. */
 
-import { groupBy, memoize } from "../../../shared/fieldpath/collections.ts";
+import { groupBy, memoize } from "../../../shared/util/collections.ts";
 import type { PlanAction } from "../../unit/types/public.ts";
 import { type DiffBlock, printBlocks } from "./diffBlocks.ts";
 import { fold, listFirst, toCodeBlock, toCodeElement, toCodeSpan } from "./markdownText.ts";

@@ -1,8 +1,8 @@
 /** The deduplicated notes that `check` prints on stderr: which field manager it assumed, and what it could not check. */
 
-import { groupBy } from "../../../shared/fieldpath/collections.ts";
 import type { Applier } from "../../../shared/ownership/snapshot.ts";
 import { describeLikelyApplier, formatObjectKey } from "../../../shared/ownership/words.ts";
+import { groupBy } from "../../../shared/util/collections.ts";
 import { describeApplier } from "../../checks/printers/public.ts";
 import { unknownKind } from "../../checks/rules/public.ts";
 import {

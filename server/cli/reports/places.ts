@@ -1,4 +1,4 @@
-import { groupBy } from "../../../shared/fieldpath/collections.ts";
+import { groupBy } from "../../../shared/util/collections.ts";
 import { sanitizeLine } from "../terminal/printable.ts";
 
 /** An object or unit, and the cluster that it is in if the repository has several. */

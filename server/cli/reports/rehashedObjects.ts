@@ -1,7 +1,7 @@
 /** kustomize names a generated object after its content, so an edit creates one and deletes another. A reviewer wants to see the edit. */
 
-import { groupBy } from "../../../shared/fieldpath/collections.ts";
 import { asMap, isMap, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
+import { groupBy } from "../../../shared/util/collections.ts";
 import { getIdentityWithoutHash } from "../../repository/deployers/public.ts";
 import type { PlannedObject } from "../../unit/types/public.ts";
 

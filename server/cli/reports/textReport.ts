@@ -9,7 +9,8 @@ import {
   describeCommandOrPreview,
   type Severity,
 } from "../../../shared/ownership/finding.ts";
-import { findMostCommonString, formatCount, formatObjectKey } from "../../../shared/ownership/words.ts";
+import { formatObjectKey } from "../../../shared/ownership/words.ts";
+import { findMostCommonString, formatCount } from "../../../shared/util/text.ts";
 import { namespaceMissing, unknownKind } from "../../checks/rules/public.ts";
 import type { SourceLocation } from "../../repository/deployers/public.ts";
 import {

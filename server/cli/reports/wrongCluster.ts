@@ -3,9 +3,9 @@
  * verdict therefore stays, but the report is cut short, since most of it would repeat that one cause.
  */
 
-import { groupBy, memoize } from "../../../shared/fieldpath/collections.ts";
 import { composeFindingHeadline } from "../../../shared/ownership/finding.ts";
-import { formatCount, formatList } from "../../../shared/ownership/words.ts";
+import { groupBy, memoize } from "../../../shared/util/collections.ts";
+import { formatCount, formatList } from "../../../shared/util/text.ts";
 import { namespaceMissing, unknownKind } from "../../checks/rules/public.ts";
 import { type FindingOccurrence, listFindings, listSentObjects, type SentObject } from "../../unit/plan/public.ts";
 import type { Plan } from "../../unit/types/public.ts";

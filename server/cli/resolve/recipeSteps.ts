@@ -2,7 +2,7 @@
 
 import { listStepsBeforeCommands } from "../../../shared/ownership/finding.ts";
 import { composeCommandLine } from "../../../shared/ownership/text/kubectlCommands.ts";
-import { capitalize, formatCount, formatList, pluralize } from "../../../shared/ownership/words.ts";
+import { capitalize, formatCount, formatList, pluralize } from "../../../shared/util/text.ts";
 import { mayBeDisputed } from "../../checks/resolutions/public.ts";
 import { listFindings } from "../../unit/plan/public.ts";
 import { describeOptionStep } from "../../unit/queries/public.ts";

@@ -11,7 +11,7 @@ import type { Position } from "../../../shared/manifest/lineIndex.ts";
 import { createLineIndex } from "../../../shared/manifest/lineIndex.ts";
 import type { ObjectKey, TextEdit } from "../../../shared/manifest/model.ts";
 import { shiftEdits } from "../../../shared/manifest/model.ts";
-import { capitalize } from "../../../shared/ownership/words.ts";
+import { capitalize } from "../../../shared/util/text.ts";
 import { holdsMaskedValue } from "../../checks/fixes/public.ts";
 import type { Consequence } from "../../checks/resolutions/public.ts";
 import { composeResolutionTitle, describeOptionStep } from "../../unit/queries/public.ts";

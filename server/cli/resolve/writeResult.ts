@@ -2,7 +2,7 @@
 
 import type { AdvisedCommand } from "../../../shared/ownership/finding.ts";
 import { listStepsBeforeCommands } from "../../../shared/ownership/finding.ts";
-import { capitalize, formatCount, formatList, pluralize } from "../../../shared/ownership/words.ts";
+import { capitalize, formatCount, formatList, pluralize } from "../../../shared/util/text.ts";
 import type { PastableCommand } from "../../commit/migrate/public.ts";
 import { writeCommandFiles } from "../../commit/migrate/public.ts";
 import { countActions } from "../../unit/plan/public.ts";

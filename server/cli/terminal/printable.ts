@@ -1,4 +1,4 @@
-import { replaceUnsafeCharacters } from "../../../shared/ownership/words.ts";
+import { replaceUnsafeCharacters } from "../../../shared/util/text.ts";
 import { escapeInvisibleCharacters } from "../../checks/printers/public.ts";
 import type { CheckOptions } from "../flags/arguments.ts";
 import type { CliEnvironment } from "../model.ts";

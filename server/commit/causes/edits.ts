@@ -1,12 +1,12 @@
 /** Lists the edits between two versions of a file. YAML is compared by value, so comments, order and formatting are no edits. */
 
-import { getOrCompute, groupBy } from "../../../shared/fieldpath/collections.ts";
 import { equalValues } from "../../../shared/fieldpath/compare.ts";
 import { isList, isMap, listScalars, stringAt, type Value } from "../../../shared/fieldpath/value.ts";
 import { computeSpanningEdit } from "../../../shared/manifest/applyEdits.ts";
 import { endOfLine, startOfLine } from "../../../shared/manifest/lineIndex.ts";
 import type { Range } from "../../../shared/manifest/model.ts";
 import type { KeyPath } from "../../../shared/manifest/setValue.ts";
+import { getOrCompute, groupBy } from "../../../shared/util/collections.ts";
 import { fieldAt, parseLocatedObjects } from "../../repository/deployers/public.ts";
 import { getFields, type LocatedValue, listItems, locateValue, parseIfValid } from "../../repository/render/public.ts";
 

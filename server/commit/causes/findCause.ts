@@ -1,9 +1,9 @@
 /** Chooses, among the edits that can reach a unit, the one that causes a finding. */
 import path from "node:path";
-import { collectReachable, getOrCompute } from "../../../shared/fieldpath/collections.ts";
 import { stringAt } from "../../../shared/fieldpath/value.ts";
 import type { Range } from "../../../shared/manifest/model.ts";
 import { readObjectKey } from "../../../shared/manifest/objectKey.ts";
+import { collectReachable, getOrCompute } from "../../../shared/util/collections.ts";
 import { removesObject } from "../../checks/rules/public.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";
 import { listFolderAndAncestors, toSlashes } from "../../io/files/public.ts";

@@ -1,9 +1,9 @@
 /** Finds the edits that prevent a loss of data: the undo of its cause, and what the deployer needs to keep the data. */
 
-import { getOrCompute, memoize } from "../../../shared/fieldpath/collections.ts";
 import { stringAt } from "../../../shared/fieldpath/value.ts";
 import type { ObjectName } from "../../../shared/ownership/finding.ts";
 import { formatObjectKey } from "../../../shared/ownership/words.ts";
+import { getOrCompute, memoize } from "../../../shared/util/collections.ts";
 import { losesClaims } from "../../checks/rules/public.ts";
 import { isWithin } from "../../io/files/public.ts";
 import type { ApplyUnit } from "../../repository/deployers/public.ts";

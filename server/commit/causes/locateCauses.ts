@@ -1,7 +1,7 @@
-import { memoize } from "../../../shared/fieldpath/collections.ts";
 import { equalValues } from "../../../shared/fieldpath/compare.ts";
 import { stringAt, valueAt } from "../../../shared/fieldpath/value.ts";
 import { formatObjectKey } from "../../../shared/ownership/words.ts";
+import { memoize } from "../../../shared/util/collections.ts";
 import { hasIgnoreComment, predecessorCollision, removesObject } from "../../checks/rules/public.ts";
 import { readTextFile } from "../../io/files/public.ts";
 import type { ObjectId } from "../../repository/deployers/public.ts";

@@ -3,10 +3,10 @@
  * unit that reads it was built. Whatever else happens to it, it is listed.
  */
 import path from "node:path";
-import { groupBy, memoize } from "../../../shared/fieldpath/collections.ts";
 import { couldBeManifest } from "../../../shared/manifest/couldBeManifest.ts";
 import { isLockedByGitCrypt } from "../../../shared/manifest/gitCrypt.ts";
 import { isLfsPointer } from "../../../shared/manifest/gitLfs.ts";
+import { groupBy, memoize } from "../../../shared/util/collections.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";
 import {
   couldBeDeploymentInput,

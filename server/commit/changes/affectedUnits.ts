@@ -32,8 +32,8 @@
  * only the counts, so a copy hides no finding.
  */
 import path from "node:path";
-import { getOrCompute } from "../../../shared/fieldpath/collections.ts";
 import type { Value } from "../../../shared/fieldpath/value.ts";
+import { getOrCompute } from "../../../shared/util/collections.ts";
 import { formatKindNamespaceName, isWithin, projectConfigName, toMountPath, toWorkingTreePath } from "../../io/files/public.ts";
 import { createDeclaredUnit, listUnitAndAncestors } from "../../repository/catalog/public.ts";
 import { type ApplyUnit, getSettingsObjectKeys, getToolProfile } from "../../repository/deployers/public.ts";

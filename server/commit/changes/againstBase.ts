@@ -3,8 +3,8 @@
  * were there before the change.
  */
 
-import { getOrCompute, memoize } from "../../../shared/fieldpath/collections.ts";
 import { formatObjectKey } from "../../../shared/ownership/words.ts";
+import { getOrCompute, memoize } from "../../../shared/util/collections.ts";
 import { projectConfigName, toWorkingTreePath } from "../../io/files/public.ts";
 import { type ApplyUnit, describeController, getRepositoryRelativeName, indexObjectKeys } from "../../repository/deployers/public.ts";
 import { createUnitFinding } from "../../unit/builds/public.ts";

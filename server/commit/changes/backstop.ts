@@ -4,10 +4,11 @@
  * only for a named cause.
  */
 
-import { groupBy } from "../../../shared/fieldpath/collections.ts";
 import { stringAt } from "../../../shared/fieldpath/value.ts";
 import { readHookEvents } from "../../../shared/manifest/helmMetadata.ts";
-import { formatList, formatObjectKey, pluralize } from "../../../shared/ownership/words.ts";
+import { formatObjectKey } from "../../../shared/ownership/words.ts";
+import { groupBy } from "../../../shared/util/collections.ts";
+import { formatList, pluralize } from "../../../shared/util/text.ts";
 import { ignoredEdit } from "../../checks/rules/public.ts";
 import { getObjectId, getToolProfile, locateFileStart, startsNothing } from "../../repository/deployers/public.ts";
 import type { Plan, PlannedObject, UnappliedChange } from "../../unit/types/public.ts";

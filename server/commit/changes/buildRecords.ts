@@ -1,5 +1,5 @@
-import { getOrCompute, groupByEachKey } from "../../../shared/fieldpath/collections.ts";
 import { couldBeManifest } from "../../../shared/manifest/couldBeManifest.ts";
+import { getOrCompute, groupByEachKey } from "../../../shared/util/collections.ts";
 import { toWorkingTreePath } from "../../io/files/public.ts";
 import type { ApplyUnit } from "../../repository/deployers/public.ts";
 import { type BuiltUnit, buildUnit, getOrAddSelection, type UnitTree } from "../selection/unitTree.ts";

@@ -1,10 +1,10 @@
 /** Follows changed files through the repository's indexes, in base and head, to the folders that they are part of. Nothing is rendered. */
 import path from "node:path";
-import { getOrCompute, memoize } from "../../../shared/fieldpath/collections.ts";
 import { listScalars } from "../../../shared/fieldpath/value.ts";
 import { couldBeManifest } from "../../../shared/manifest/couldBeManifest.ts";
 import { isLockedByGitCrypt } from "../../../shared/manifest/gitCrypt.ts";
 import { isLfsPointer } from "../../../shared/manifest/gitLfs.ts";
+import { getOrCompute, memoize } from "../../../shared/util/collections.ts";
 import {
   findStats,
   isWithin,

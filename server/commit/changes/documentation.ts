@@ -1,6 +1,6 @@
 /** Tells which changed files are only documentation, so that they do not count as inputs of a unit that cannot be rendered. */
 import path from "node:path";
-import { getOrCompute } from "../../../shared/fieldpath/collections.ts";
+import { getOrCompute } from "../../../shared/util/collections.ts";
 import {
   findMatchingFiles,
   hasDocumentationName,

@@ -1,6 +1,7 @@
 /** Finds the units that read a changed file, in the base or the head. */
-import { groupBy, groupByEachKey } from "../../../shared/fieldpath/collections.ts";
+
 import { isList, isMap, listAt, stringAt, type Value } from "../../../shared/fieldpath/value.ts";
+import { groupBy, groupByEachKey } from "../../../shared/util/collections.ts";
 import { listFolderAndAncestors, toMountPath, toWorkingTreePath } from "../../io/files/public.ts";
 import { uniqueById } from "../../repository/catalog/public.ts";
 import { type ApplyUnit, getRepositoryRelativeName, getToolProfile, parseSlashMatchingGlob } from "../../repository/deployers/public.ts";

@@ -3,7 +3,7 @@
  * unit is unaffected only if all its inputs are known and its two builds agree, or if no file that it could read has
  * changed.
  */
-import { memoize } from "../../../shared/fieldpath/collections.ts";
+import { memoize } from "../../../shared/util/collections.ts";
 import type { ApplyDeclaration } from "../../io/files/public.ts";
 import type { ApplyUnit } from "../../repository/deployers/public.ts";
 import type { BuiltUnit } from "../selection/unitTree.ts";

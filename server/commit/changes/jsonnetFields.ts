@@ -1,6 +1,6 @@
 /** Splits Jsonnet into its fields and locals as they are written, without evaluating it. */
 
-import { getOrCompute } from "../../../shared/fieldpath/collections.ts";
+import { getOrCompute } from "../../../shared/util/collections.ts";
 
 /** An open bracket, or the whole file. */
 interface Scope {

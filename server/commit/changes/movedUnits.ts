@@ -1,6 +1,7 @@
 /** Recognizes the units of kubectl and Helm whose folder was renamed, and which therefore have another ID. */
-import { groupByEachKey } from "../../../shared/fieldpath/collections.ts";
+
 import { couldBeManifest } from "../../../shared/manifest/couldBeManifest.ts";
+import { groupByEachKey } from "../../../shared/util/collections.ts";
 import { toMountPath, toWorkingTreePath } from "../../io/files/public.ts";
 import { type ApplyUnit, getToolProfile } from "../../repository/deployers/public.ts";
 import type { UnitSelection } from "../selection/selectUnits.ts";

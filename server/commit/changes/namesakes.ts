@@ -1,7 +1,8 @@
 /** Finds the units of the base whose deployer object is, in the cluster, the same object as that of a unit of the head. */
-import { groupBy } from "../../../shared/fieldpath/collections.ts";
+
 import { equalValues } from "../../../shared/fieldpath/compare.ts";
 import { asMap, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
+import { groupBy } from "../../../shared/util/collections.ts";
 import { formatKindAndName, toWorkingTreePath } from "../../io/files/public.ts";
 import { type ApplyUnit, getRepositoryRelativeName } from "../../repository/deployers/public.ts";
 import { areOtherEnvironments, createRootFinder, getDestinationId, looksSetAside } from "../placement/environments.ts";

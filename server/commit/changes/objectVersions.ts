@@ -1,5 +1,5 @@
 /** Pairs a unit's objects in base and head. Only renderings and texts are read, so the result does not depend on any prediction. */
-import { getOrCompute, groupBy } from "../../../shared/fieldpath/collections.ts";
+
 import { equalValues } from "../../../shared/fieldpath/compare.ts";
 import type { Value } from "../../../shared/fieldpath/value.ts";
 import { isLocalToolConfig } from "../../../shared/manifest/couldBeManifest.ts";
@@ -10,6 +10,7 @@ import { readObjectKey } from "../../../shared/manifest/objectKey.ts";
 import { maxDocumentLength } from "../../../shared/manifest/parseDocument.ts";
 import { maskSecret } from "../../../shared/ownership/secrets.ts";
 import { findBundledKind } from "../../../shared/schema/bundled.ts";
+import { getOrCompute, groupBy } from "../../../shared/util/collections.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";
 import { hashWithProcessKey } from "../../io/files/processDigest.ts";
 import { toWorkingTreePath } from "../../io/files/public.ts";

@@ -4,8 +4,8 @@
  * reader that the change edits is affected anyway.
  */
 import path from "node:path";
-import { getOrCompute, groupBy, groupByEachKey, memoize } from "../../../shared/fieldpath/collections.ts";
 import { printJson } from "../../../shared/fieldpath/json.ts";
+import { getOrCompute, groupBy, groupByEachKey, memoize } from "../../../shared/util/collections.ts";
 import {
   type ApplyDeclaration,
   findMatchingFiles,

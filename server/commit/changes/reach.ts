@@ -3,11 +3,11 @@
  * nothing else, since the reached units are then compared.
  */
 import path from "node:path";
-import { getOrCompute, memoize } from "../../../shared/fieldpath/collections.ts";
 import { printJson } from "../../../shared/fieldpath/json.ts";
 import { stringAt, type Value } from "../../../shared/fieldpath/value.ts";
 import { couldBeManifest } from "../../../shared/manifest/couldBeManifest.ts";
 import { readDocumentsAsKubectl } from "../../../shared/manifest/kubectlValues.ts";
+import { getOrCompute, memoize } from "../../../shared/util/collections.ts";
 import { isWithin, listFolderAndAncestors, readTextFile, toMountPath, toWorkingTreePath } from "../../io/files/public.ts";
 import { haveOtherSettings, listProvidingFiles } from "../../repository/catalog/public.ts";
 import { type ApplyUnit, isGenerator, listValueSources, unitDiscoveries } from "../../repository/deployers/public.ts";

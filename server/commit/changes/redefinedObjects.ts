@@ -2,8 +2,10 @@
  * The backstop for an object that several documents define. The simulated cluster has only the last definition, so each earlier one would
  * look like an update, and its edit would be compared with another file.
  */
-import { groupBy } from "../../../shared/fieldpath/collections.ts";
-import { formatList, formatObjectKey } from "../../../shared/ownership/words.ts";
+
+import { formatObjectKey } from "../../../shared/ownership/words.ts";
+import { groupBy } from "../../../shared/util/collections.ts";
+import { formatList } from "../../../shared/util/text.ts";
 import { sameObjectTwice } from "../../checks/rules/public.ts";
 import { getObjectId, getRepositoryRelativeName } from "../../repository/deployers/public.ts";
 import type { Plan, PlannedObject } from "../../unit/types/public.ts";

@@ -1,5 +1,5 @@
 /** The backstop for objects that only the base renders: each is deleted, possibly deleted, named as left behind, or a gap. */
-import { getOrCompute, groupBy } from "../../../shared/fieldpath/collections.ts";
+
 import type { Value } from "../../../shared/fieldpath/value.ts";
 import { couldBeManifest } from "../../../shared/manifest/couldBeManifest.ts";
 import { isLockedByGitCrypt } from "../../../shared/manifest/gitCrypt.ts";
@@ -9,7 +9,9 @@ import type { PrunedObject } from "../../../shared/ownership/applyPolicy.ts";
 import { judgeDeletion } from "../../../shared/ownership/data/judgeDeletion.ts";
 import type { DataFate } from "../../../shared/ownership/data/model.ts";
 import { describeHelmOrArgoHook } from "../../../shared/ownership/deployers.ts";
-import { formatList, formatObjectKey } from "../../../shared/ownership/words.ts";
+import { formatObjectKey } from "../../../shared/ownership/words.ts";
+import { getOrCompute, groupBy } from "../../../shared/util/collections.ts";
+import { formatList } from "../../../shared/util/text.ts";
 import { describePrunedObjects, removesObject } from "../../checks/rules/public.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";
 import {

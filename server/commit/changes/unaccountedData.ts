@@ -3,10 +3,11 @@
  * is deployed by the head too, or is in a plan as deleted or kept, or its deployer never deletes it. Any other is
  * reported as "may lose data", even if a gap hides it.
  */
-import { memoize } from "../../../shared/fieldpath/collections.ts";
+
 import { stringAt, type Value } from "../../../shared/fieldpath/value.ts";
 import type { GapCause } from "../../../shared/manifest/gapCause.ts";
 import type { DataFate } from "../../../shared/ownership/data/model.ts";
+import { memoize } from "../../../shared/util/collections.ts";
 import { deletionLosesData, findAbandonedClaims } from "../../checks/rules/public.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";
 import { toWorkingTreePath } from "../../io/files/public.ts";

@@ -2,7 +2,7 @@
  * Finds the parts of a unit that could hide the effect of a changed input. Many gaps hide nothing, because all objects
  * are still compared.
  */
-import { groupBy } from "../../../shared/fieldpath/collections.ts";
+import { groupBy } from "../../../shared/util/collections.ts";
 import { getIdentityWithoutHash, type NotCheckedReason } from "../../repository/deployers/public.ts";
 import type { Plan } from "../../unit/types/public.ts";
 import { hasWrittenObjects } from "./buildRecords.ts";

@@ -1,5 +1,5 @@
 /** Answers whether anything applies a unit of the head. Only the indexes are read, and only for the units that are asked about. */
-import { getOrCompute } from "../../../shared/fieldpath/collections.ts";
+import { getOrCompute } from "../../../shared/util/collections.ts";
 import { toMountPath, toWorkingTreePath } from "../../io/files/public.ts";
 import { getUnitEntryFile } from "../../repository/catalog/public.ts";
 import { type ApplyUnit, getToolProfile } from "../../repository/deployers/public.ts";

@@ -3,7 +3,7 @@
  * a file without an error.
  */
 import path from "node:path";
-import { memoize } from "../../../shared/fieldpath/collections.ts";
+import { memoize } from "../../../shared/util/collections.ts";
 import { toSlashes, toWorkingTreePath, type UnreadableFile } from "../../io/files/public.ts";
 import type { ApplyUnit } from "../../repository/deployers/public.ts";
 import type { RenderProblem } from "../../repository/render/public.ts";

@@ -2,10 +2,11 @@
  * Finds the chart values that a change leaves without effect: the new chart no longer reads them, or they are new and it never did. The
  * chart's text only nominates suspects. Each is reported only once renderings prove it.
  */
-import { memoize } from "../../../shared/fieldpath/collections.ts";
+
 import { printJson } from "../../../shared/fieldpath/json.ts";
 import { isMap } from "../../../shared/fieldpath/value.ts";
 import { findMostSimilarName } from "../../../shared/ownership/text/nearestName.ts";
+import { memoize } from "../../../shared/util/collections.ts";
 import { unusedValue } from "../../checks/rules/public.ts";
 import type { RenderedUnit } from "../../repository/catalog/public.ts";
 import type { UnitFindingDraft } from "../../repository/deployers/public.ts";

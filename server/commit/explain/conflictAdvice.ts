@@ -3,7 +3,7 @@
 import type { ManagerIdentity } from "../../../shared/apply/model.ts";
 import { helmManager } from "../../../shared/ownership/managerTable.ts";
 import { classifyManager } from "../../../shared/ownership/roles.ts";
-import { capitalize } from "../../../shared/ownership/words.ts";
+import { capitalize } from "../../../shared/util/text.ts";
 import { adviseOnManualEdit, composeRetireCommand, hasPlatformOptOut } from "../../checks/rules/public.ts";
 import type { FailedCommand } from "./failedCommand.ts";
 

@@ -3,8 +3,8 @@
  */
 import type { ManagerIdentity } from "../../../shared/apply/model.ts";
 import { getManagerDisplayName } from "../../../shared/ownership/managers.ts";
-import { toSanitizedLine } from "../../../shared/ownership/words.ts";
 import type { ExplainedError } from "../../../shared/protocol/explain.ts";
+import { toSanitizedLine } from "../../../shared/util/text.ts";
 import { existingHook } from "../../checks/rules/public.ts";
 import type { Plan, PlanOptions } from "../../unit/types/public.ts";
 import { adviseOnConflict, adviseOnExistingHook } from "./conflictAdvice.ts";

@@ -4,11 +4,12 @@ import { printPath, printPathElement } from "../../../shared/fieldpath/printPath
 import { has } from "../../../shared/fieldpath/set.ts";
 import type { Value } from "../../../shared/fieldpath/value.ts";
 import { composeAdviceWithCommand, describeCommandOrPreview } from "../../../shared/ownership/finding.ts";
-import { formatObjectKey, toSanitizedLine } from "../../../shared/ownership/words.ts";
+import { formatObjectKey } from "../../../shared/ownership/words.ts";
 import type { ApplyErrorSourceLocation } from "../../../shared/protocol/explain.ts";
 import { findBundledKindByName, isNameOfKind } from "../../../shared/schema/kindNames.ts";
 import type { SchemaType } from "../../../shared/schema/model.ts";
 import { listValueChildren } from "../../../shared/typed/atPath.ts";
+import { toSanitizedLine } from "../../../shared/util/text.ts";
 import { unreadableOwners } from "../../checks/rules/public.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";
 import { toFileLocation } from "../../unit/plan/public.ts";

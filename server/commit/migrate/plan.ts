@@ -4,7 +4,6 @@
  */
 
 import path from "node:path";
-import { groupBy } from "../../../shared/fieldpath/collections.ts";
 import { printPath } from "../../../shared/fieldpath/printPath.ts";
 import {
   conflictsOnlyWithMigratedEntries,
@@ -14,7 +13,9 @@ import {
 } from "../../../shared/ownership/migration.ts";
 import { getFinalApplyOutcome } from "../../../shared/ownership/outcome.ts";
 import type { Snapshot } from "../../../shared/ownership/snapshot.ts";
-import { formatCount, formatObjectKey, pluralize, toSanitizedLine } from "../../../shared/ownership/words.ts";
+import { formatObjectKey } from "../../../shared/ownership/words.ts";
+import { groupBy } from "../../../shared/util/collections.ts";
+import { formatCount, pluralize, toSanitizedLine } from "../../../shared/util/text.ts";
 import { describeMigrationEffects } from "../../checks/printers/public.ts";
 import { buildFails, findMigrationHarm, isSecretData, separateSecretInstruction } from "../../checks/rules/public.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";

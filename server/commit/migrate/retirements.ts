@@ -6,7 +6,8 @@ import { getManagerDisplayName } from "../../../shared/ownership/managers.ts";
 import { getManagerRole } from "../../../shared/ownership/roles.ts";
 import type { Snapshot } from "../../../shared/ownership/snapshot.ts";
 import { buildPatchCommand, toPatchCommand } from "../../../shared/ownership/text/kubectlCommands.ts";
-import { describeUnknownApplier, toSanitizedLine } from "../../../shared/ownership/words.ts";
+import { describeUnknownApplier } from "../../../shared/ownership/words.ts";
+import { toSanitizedLine } from "../../../shared/util/text.ts";
 import type { Consequence } from "../../checks/resolutions/public.ts";
 import {
   allManagers,

@@ -4,8 +4,8 @@
  * as present.
  */
 
-import { groupBy } from "../../../shared/fieldpath/collections.ts";
 import { isOperated, type Offer, type Target } from "../../../shared/ownership/references.ts";
+import { groupBy } from "../../../shared/util/collections.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";
 import { type ApplyUnit, describeController } from "../../repository/deployers/public.ts";
 import { getReferentId, isDeferred, isUncertain, satisfies, withFinding } from "../../unit/plan/public.ts";

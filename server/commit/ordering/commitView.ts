@@ -1,8 +1,8 @@
 /** Builds each unit's `CommitView`, which is all that its prediction learns of the other units, and predicts the unit with it. */
 
-import { groupBy, memoize } from "../../../shared/fieldpath/collections.ts";
 import { equalValues } from "../../../shared/fieldpath/compare.ts";
 import { isMap, stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
+import { groupBy, memoize } from "../../../shared/util/collections.ts";
 import { projectRefuses } from "../../checks/rules/public.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";
 import type { CommitView } from "../../io/files/public.ts";

@@ -2,7 +2,9 @@
  * Flux packages a chart from Git only when its version changes. An upgrade for other values therefore uses the old templates, while the
  * prediction shows those of the working tree. Whether the two differ is found by predicting the release with its spec in the cluster.
  */
-import { formatList, formatObjectKey } from "../../../shared/ownership/words.ts";
+
+import { formatObjectKey } from "../../../shared/ownership/words.ts";
+import { formatList } from "../../../shared/util/text.ts";
 import { deferredApply } from "../../checks/rules/public.ts";
 import { getObjectId } from "../../repository/deployers/public.ts";
 import { createUnitFinding } from "../../unit/builds/public.ts";

@@ -1,6 +1,5 @@
 /** The CRDs and Namespaces that one unit of a commit creates or changes, and that the objects of another need. */
 
-import { memoize } from "../../../shared/fieldpath/collections.ts";
 import { stringAt, type Value } from "../../../shared/fieldpath/value.ts";
 import {
   findTemplateKeys,
@@ -11,6 +10,7 @@ import {
 } from "../../../shared/ownership/admission/model.ts";
 import { enforceLabel } from "../../../shared/ownership/admission/podSecurity.ts";
 import { readCrdKindNames } from "../../../shared/schema/fromCrd.ts";
+import { memoize } from "../../../shared/util/collections.ts";
 import { namespaceMissing, unknownKind } from "../../checks/rules/public.ts";
 import { type CommitView, formatKindAndName } from "../../io/files/public.ts";
 import type { RenderedUnit } from "../../repository/catalog/public.ts";

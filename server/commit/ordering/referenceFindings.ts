@@ -1,12 +1,13 @@
 /** Words the broken references of a commit, each at the line that breaks it, with the nearest name as a fix. */
 
-import { getOrCompute, groupBy } from "../../../shared/fieldpath/collections.ts";
 import { computeSpanningEdit } from "../../../shared/manifest/applyEdits.ts";
 import type { TextEdit } from "../../../shared/manifest/model.ts";
 import { parseYamlDocumentAt, setValueInYamlText, valueAtKeyPath } from "../../../shared/manifest/setValue.ts";
 import type { Offer, Target } from "../../../shared/ownership/references.ts";
 import { findMostSimilarName } from "../../../shared/ownership/text/nearestName.ts";
-import { formatList, formatObjectKey, pluralize } from "../../../shared/ownership/words.ts";
+import { formatObjectKey } from "../../../shared/ownership/words.ts";
+import { getOrCompute, groupBy } from "../../../shared/util/collections.ts";
+import { formatList, pluralize } from "../../../shared/util/text.ts";
 import { brokenReference, consequenceByUser, describeTarget } from "../../checks/rules/public.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";
 import { getObjectId } from "../../repository/deployers/public.ts";

@@ -1,8 +1,8 @@
 /** The order in which controllers apply the units of one commit, as far as their objects guarantee it. */
 
 import path from "node:path";
-import { collectReachable, groupBy, memoize } from "../../../shared/fieldpath/collections.ts";
 import { stringAt } from "../../../shared/fieldpath/value.ts";
+import { collectReachable, groupBy, memoize } from "../../../shared/util/collections.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";
 import { isWithin } from "../../io/files/public.ts";
 import { listUnitAndAncestors } from "../../repository/catalog/public.ts";

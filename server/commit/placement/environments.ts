@@ -1,6 +1,6 @@
 /** Tells which cluster or environment of a repository a unit belongs to. */
 import path from "node:path";
-import { getOrCompute, groupBy } from "../../../shared/fieldpath/collections.ts";
+import { getOrCompute, groupBy } from "../../../shared/util/collections.ts";
 import { formatKindNamespaceName } from "../../io/files/public.ts";
 import type { UnitCatalog, Workspace } from "../../repository/catalog/public.ts";
 import { type ApplyUnit, findDestination, getRepositoryRelativeName } from "../../repository/deployers/public.ts";

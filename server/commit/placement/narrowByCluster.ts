@@ -4,8 +4,8 @@
  */
 
 import path from "node:path";
-import { groupBy } from "../../../shared/fieldpath/collections.ts";
-import { formatList } from "../../../shared/ownership/words.ts";
+import { groupBy } from "../../../shared/util/collections.ts";
+import { formatList } from "../../../shared/util/text.ts";
 import { chooseOverlayByCluster, compareWithRival } from "../../unit/builds/public.ts";
 import type { Planner } from "../planner/planSelection.ts";
 import { confirmInnerOverlays } from "../selection/confirmInnerOverlays.ts";

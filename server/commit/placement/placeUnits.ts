@@ -6,8 +6,8 @@
  */
 
 import path from "node:path";
-import { getOrCompute, groupByEachKey, memoize } from "../../../shared/fieldpath/collections.ts";
 import { stringAt } from "../../../shared/fieldpath/value.ts";
+import { getOrCompute, groupByEachKey, memoize } from "../../../shared/util/collections.ts";
 import { namespaceMissing, unknownKind } from "../../checks/rules/public.ts";
 import { LRUCache } from "../../io/caching/lruCache.ts";
 import { getUnitEntryFile, listUnitAndAncestors, matchesOverlay } from "../../repository/catalog/public.ts";

@@ -1,6 +1,6 @@
 /** Finds the units that may be another environment's variant of a planned unit. Reads only the index and the input texts. */
 
-import { groupBy, groupByEachKey, memoize } from "../../../shared/fieldpath/collections.ts";
+import { groupBy, groupByEachKey, memoize } from "../../../shared/util/collections.ts";
 import { searchObjectNames } from "../../io/files/public.ts";
 import { uniqueById, type Workspace } from "../../repository/catalog/public.ts";
 import type { ApplyUnit } from "../../repository/deployers/public.ts";

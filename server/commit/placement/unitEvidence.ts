@@ -2,7 +2,7 @@
  * Reads what a cluster has of a unit. The cluster runs the files as they were before the change under review, so those are compared with
  * it: otherwise an edit would make the cluster's own overlay look like another environment's.
  */
-import { memoize } from "../../../shared/fieldpath/collections.ts";
+import { memoize } from "../../../shared/util/collections.ts";
 import { openRevision, type Revision, readTextFile, toMountPath } from "../../io/files/public.ts";
 import type { ApplyUnit } from "../../repository/deployers/public.ts";
 import type { UnitEvidence } from "../../unit/builds/public.ts";

@@ -1,6 +1,6 @@
 /** Keeps the predictions of a run, so that the next one renders only the units that an edit reaches. */
 import path from "node:path";
-import { getOrCompute } from "../../../shared/fieldpath/collections.ts";
+import { getOrCompute } from "../../../shared/util/collections.ts";
 import { isWithin } from "../../io/files/public.ts";
 import { listUnitAndAncestors } from "../../repository/catalog/public.ts";
 import type { PredictedUnit, PredictionCache } from "../../unit/types/public.ts";

@@ -1,8 +1,8 @@
 /** Implements `ReferenceContext`: finds the units outside the run that may provide or refer to the same objects. */
 
-import { groupBy } from "../../../shared/fieldpath/collections.ts";
 import { readObjectKey } from "../../../shared/manifest/objectKey.ts";
 import type { Target } from "../../../shared/ownership/references.ts";
+import { groupBy } from "../../../shared/util/collections.ts";
 import { generatedSourceKind } from "../../io/files/public.ts";
 import type { ApplyUnit } from "../../repository/deployers/public.ts";
 import { listWrittenLinks, type WrittenLink } from "../../unit/queries/public.ts";

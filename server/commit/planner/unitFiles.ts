@@ -3,11 +3,11 @@
  * it.
  */
 
-import { memoize } from "../../../shared/fieldpath/collections.ts";
 import { stringAt, type Value } from "../../../shared/fieldpath/value.ts";
 import { splitDocuments } from "../../../shared/manifest/documents.ts";
 import { readDocumentsAsKubectl } from "../../../shared/manifest/kubectlValues.ts";
 import type { CustomKind } from "../../../shared/schema/fromCrd.ts";
+import { memoize } from "../../../shared/util/collections.ts";
 import {
   type CrdWithFile,
   createWorkspaceCrdIndex,

@@ -1,7 +1,7 @@
 /** Drops the included overlays that turn out to be bases, since a base that is checked alone gives false errors. */
 
-import { getOrCompute, groupByEachKey } from "../../../shared/fieldpath/collections.ts";
 import { readObjectKey } from "../../../shared/manifest/objectKey.ts";
+import { getOrCompute, groupByEachKey } from "../../../shared/util/collections.ts";
 import { type InnerUnit, judgeInnerUnit } from "../../repository/catalog/public.ts";
 import { type ApplyUnit, getObjectId } from "../../repository/deployers/public.ts";
 import type { Rendering } from "../../repository/render/public.ts";

@@ -3,8 +3,8 @@
  * a file.
  */
 
-import { getOrCompute, groupBy } from "../../../shared/fieldpath/collections.ts";
 import { stringAt } from "../../../shared/fieldpath/value.ts";
+import { getOrCompute, groupBy } from "../../../shared/util/collections.ts";
 import { countLevelsToCommonFolder, formatKindAndName } from "../../io/files/public.ts";
 import { findReleasesConfiguredByFile, listUnitAndAncestors, uniqueById } from "../../repository/catalog/public.ts";
 import type { ApplyUnit } from "../../repository/deployers/public.ts";

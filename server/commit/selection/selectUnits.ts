@@ -1,6 +1,6 @@
 /** Decides which apply units the input files belong to, and whether to plan all of each unit or only some of its objects. */
 import path from "node:path";
-import { groupBy } from "../../../shared/fieldpath/collections.ts";
+import { groupBy } from "../../../shared/util/collections.ts";
 import type { WorkspaceFiles } from "../../io/files/public.ts";
 import { findInnerUnits, type InnerUnit, type Workspace } from "../../repository/catalog/public.ts";
 import { type ApplyUnit, createFilesUnit, getRepositoryRelativeName } from "../../repository/deployers/public.ts";

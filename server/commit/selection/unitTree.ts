@@ -1,5 +1,5 @@
 /** The units of one revision, before any is planned: those that the inputs select, and those that they declare in turn. */
-import { getOrCompute } from "../../../shared/fieldpath/collections.ts";
+import { getOrCompute } from "../../../shared/util/collections.ts";
 import type { Revision } from "../../io/files/public.ts";
 import type { RenderedUnit } from "../../repository/catalog/public.ts";
 import type { ApplyUnit } from "../../repository/deployers/public.ts";

@@ -1,5 +1,5 @@
 /** A manifest of the base that no deployer reads may have been applied by hand, so its objects may already exist. */
-import { getOrCompute, groupBy, memoize } from "../../../shared/fieldpath/collections.ts";
+import { getOrCompute, groupBy, memoize } from "../../../shared/util/collections.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";
 import { toMountPath } from "../../io/files/public.ts";
 import { getRepositoryRelativeName, isProjectKind } from "../../repository/deployers/public.ts";

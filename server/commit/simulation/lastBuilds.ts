@@ -3,7 +3,7 @@
  * base for it, and applies the unit as it was then.
  */
 
-import { collectReachable } from "../../../shared/fieldpath/collections.ts";
+import { collectReachable } from "../../../shared/util/collections.ts";
 import { findInputRefusal, type Revision, readTextFile, toMountPath, toWorkingTreePath } from "../../io/files/public.ts";
 import type { ApplyUnit } from "../../repository/deployers/public.ts";
 import type { UnitChanges } from "../changes/affectedUnits.ts";

@@ -11,8 +11,9 @@
  * is a gap of the head. Where `commit/changes/unitUse.ts` doubts that anything applies a unit, its failures become
  * conditional (`doubtfulFailures.ts`) and its guessed changes are withdrawn (`unreadChanges.ts`).
  */
-import { groupByEachKey } from "../../../shared/fieldpath/collections.ts";
+
 import { isMap, type Value } from "../../../shared/fieldpath/value.ts";
+import { groupByEachKey } from "../../../shared/util/collections.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";
 import { toWorkingTreePath } from "../../io/files/public.ts";
 import {

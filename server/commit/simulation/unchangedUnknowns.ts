@@ -1,8 +1,8 @@
 /** An object that cannot be predicted is not affected by the change if it has the same inputs in base and head. */
 
-import { groupBy } from "../../../shared/fieldpath/collections.ts";
 import { printJson } from "../../../shared/fieldpath/json.ts";
 import { nameContainsPlaceholder } from "../../../shared/manifest/placeholders.ts";
+import { groupBy } from "../../../shared/util/collections.ts";
 import { formatKindAndName, type Revision } from "../../io/files/public.ts";
 import type { RenderedUnit } from "../../repository/catalog/public.ts";
 import { hasFieldSetInFile, type RenderedObject } from "../../repository/render/public.ts";

@@ -2,9 +2,10 @@
  * Without a cluster, it is only a guess that kubectl applies the files that no GitOps controller reads. So their new
  * objects, and changes that a deployer's plan already shows, are put out of scope.
  */
-import { groupBy, memoize } from "../../../shared/fieldpath/collections.ts";
+
 import { printJson } from "../../../shared/fieldpath/json.ts";
 import { isList, isMap, type Value } from "../../../shared/fieldpath/value.ts";
+import { groupBy, memoize } from "../../../shared/util/collections.ts";
 import {
   type ApplyUnit,
   describeController,

@@ -2,7 +2,7 @@
  * A deployer object without a namespace cannot be looked up, and neither can its inventory. In a simulated cluster it lives where its tool
  * usually has it.
  */
-import { memoize } from "../../../shared/fieldpath/collections.ts";
+import { memoize } from "../../../shared/util/collections.ts";
 import type { GitOpsObject, WorkspaceFiles } from "../../io/files/public.ts";
 import type { RenderedUnit } from "../../repository/catalog/public.ts";
 import { findDeployer } from "../../repository/deployers/public.ts";

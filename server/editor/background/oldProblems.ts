@@ -1,6 +1,6 @@
 /** Marks the problems that were there before the user's changes: those that the base has too, against the same cluster. */
 
-import { getOrCompute, memoize } from "../../../shared/fieldpath/collections.ts";
+import { getOrCompute, memoize } from "../../../shared/util/collections.ts";
 import type { Revision } from "../../io/files/public.ts";
 import type { Workspace } from "../../repository/catalog/public.ts";
 import { getObjectId } from "../../repository/deployers/public.ts";

@@ -1,7 +1,7 @@
 /** Decides when the user's changes are planned again. One plan runs at a time, after typing has paused, and an edit cancels it. */
 
-import { getOrCompute } from "../../../shared/fieldpath/collections.ts";
 import { readObjectKey } from "../../../shared/manifest/objectKey.ts";
+import { getOrCompute } from "../../../shared/util/collections.ts";
 import type { WorkspaceOptions } from "../../commit/planner/public.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";
 import { findRepositoryRoot } from "../../io/files/public.ts";

@@ -2,9 +2,9 @@
 import type { CodeLens, Command } from "vscode-languageserver";
 import type { TextDocument } from "vscode-languageserver-textdocument";
 import { type ApplyFixParams, applyFixCommand, showStatusMenuCommand } from "../../../shared/messages.ts";
-import { toSanitizedLine } from "../../../shared/ownership/words.ts";
 import { type PreviewTarget, previewApplyCommand } from "../../../shared/protocol/preview.ts";
 import { type ReviewScope, reviewCommand } from "../../../shared/protocol/review.ts";
+import { toSanitizedLine } from "../../../shared/util/text.ts";
 import { removeServerSetFields } from "../../checks/fixes/public.ts";
 import { getViewObjectId } from "../../unit/plan/public.ts";
 import type { FileFinding, LensStep, LocatedLens } from "../../unit/types/public.ts";

@@ -10,9 +10,9 @@ import {
   Range,
 } from "vscode-languageserver";
 import type { TextDocument } from "vscode-languageserver-textdocument";
-import { groupBy } from "../../../shared/fieldpath/collections.ts";
 import { type StatusBarParams, type StatusBarState, statusNotification } from "../../../shared/messages.ts";
 import { composeMessageWithCommand } from "../../../shared/ownership/finding.ts";
+import { groupBy } from "../../../shared/util/collections.ts";
 import { limitInformationFindings } from "../../checks/printers/public.ts";
 import { formatStackWithoutMessage } from "../../io/process/safeStack.ts";
 import { describeUnexpectedError } from "../../repository/render/public.ts";

@@ -1,7 +1,7 @@
 /** Answers the requests that need no open manifest: Explain Apply Error, and Open Live Object by name. */
 import { liveObjectsStaleNotification } from "../../../shared/messages.ts";
-import { toSanitizedLine } from "../../../shared/ownership/words.ts";
 import { explainErrorRequest, liveObjectByNameRequest } from "../../../shared/protocol/explain.ts";
+import { toSanitizedLine } from "../../../shared/util/text.ts";
 import { createErrorExplainer, noErrorRecognizedMessage } from "../../commit/explain/explainErrors.ts";
 import type { Session } from "../session/model.ts";
 import { toFilePaths } from "./editorSettings.ts";

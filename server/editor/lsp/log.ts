@@ -1,6 +1,6 @@
 /** Writes to the log shown by "Field Ownership: Show Log". Its level is set with VS Code's "Set Log Level". */
 import type { Connection } from "vscode-languageserver";
-import { replaceUnsafeCharacters } from "../../../shared/ownership/words.ts";
+import { replaceUnsafeCharacters } from "../../../shared/util/text.ts";
 import type { Log } from "../../io/cluster/ports.ts";
 
 export function createConnectionLog({ console }: Pick<Connection, "console">): Log {

@@ -4,7 +4,7 @@ import path from "node:path";
 import type { LiveObjectUnavailable, MigrateFilesParams, MigrateFilesResponse } from "../../../shared/messages.ts";
 import { predictMigration } from "../../../shared/ownership/migration.ts";
 import type { Snapshot } from "../../../shared/ownership/snapshot.ts";
-import { replaceUnsafeCharacters } from "../../../shared/ownership/words.ts";
+import { replaceUnsafeCharacters } from "../../../shared/util/text.ts";
 import { buildMigrationDiff } from "../../checks/printers/public.ts";
 import {
   describeMigrationVerdict,

@@ -4,7 +4,7 @@ import { type CodeAction, CodeActionKind, type CodeActionParams, CodeActionTrigg
 import type { TextDocument } from "vscode-languageserver-textdocument";
 import { formatOfferLabel, type Offer } from "../../../shared/intents.ts";
 import { rangesTouch } from "../../../shared/manifest/model.ts";
-import { toSanitizedLine } from "../../../shared/ownership/words.ts";
+import { toSanitizedLine } from "../../../shared/util/text.ts";
 import { composeResolutionTitle } from "../../unit/queries/public.ts";
 import type { Resolution } from "../../unit/types/public.ts";
 import type { Session } from "../session/model.ts";

@@ -2,10 +2,8 @@
 
 import type { CodeLens, Command } from "vscode-languageserver";
 import type { TextDocument } from "vscode-languageserver-textdocument";
-import { groupBy } from "../../../shared/fieldpath/collections.ts";
 import { formatOfferLabel, labelIntent, type Offer } from "../../../shared/intents.ts";
 import { composeFindingMessage, type Finding } from "../../../shared/ownership/finding.ts";
-import { toSanitizedLine } from "../../../shared/ownership/words.ts";
 import {
   compareFieldCommand,
   type FieldParams,
@@ -14,6 +12,8 @@ import {
   resolveFieldCommand,
   reviewCommand,
 } from "../../../shared/protocol/review.ts";
+import { groupBy } from "../../../shared/util/collections.ts";
+import { toSanitizedLine } from "../../../shared/util/text.ts";
 import { type ContestedFields, type ContestedFinding, toFocus } from "./contestedFields.ts";
 
 /** The lenses are limited, because each takes a line of the editor. The review lists all fields. */

@@ -3,8 +3,8 @@
  */
 import type { InlayHint } from "vscode-languageserver";
 import { endOfLine } from "../../../shared/manifest/lineIndex.ts";
-import { toSanitizedLine } from "../../../shared/ownership/words.ts";
 import { type LineOwners, type LineOwnersParams, lineOwnersRequest } from "../../../shared/protocol/owners.ts";
+import { toSanitizedLine } from "../../../shared/util/text.ts";
 import type { Session } from "../session/model.ts";
 import { handleRequest, type LspHandlerContext } from "./feature.ts";
 

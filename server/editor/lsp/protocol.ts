@@ -27,8 +27,8 @@ import {
   previewFixesCommand,
 } from "../../../shared/messages.ts";
 import type { Severity } from "../../../shared/ownership/finding.ts";
-import { toSanitizedLine } from "../../../shared/ownership/words.ts";
 import { type EditedFile, saveEditedCommand } from "../../../shared/protocol/review.ts";
+import { toSanitizedLine } from "../../../shared/util/text.ts";
 import { buildWriteDiff } from "../../checks/printers/public.ts";
 import { toLineRange } from "../../unit/plan/public.ts";
 import type {

@@ -3,7 +3,7 @@
 import { createHash } from "node:crypto";
 import path from "node:path";
 import { printPath } from "../../../shared/fieldpath/printPath.ts";
-import { formatObjectKey, toSanitizedLine } from "../../../shared/ownership/words.ts";
+import { formatObjectKey } from "../../../shared/ownership/words.ts";
 import {
   acceptReviewRequest,
   compareFieldRequest,
@@ -13,6 +13,7 @@ import {
   resolveFieldRequest,
   reviewRequest,
 } from "../../../shared/protocol/review.ts";
+import { toSanitizedLine } from "../../../shared/util/text.ts";
 import { isWithin } from "../../io/files/public.ts";
 import type { FileEdits, UnownedFieldRemoval } from "../../unit/types/public.ts";
 import type { Session } from "../session/model.ts";

@@ -3,7 +3,6 @@
 import { deserializePath } from "../../../shared/fieldpath/pathElement.ts";
 import { liveObjectsStaleNotification, statusNotification } from "../../../shared/messages.ts";
 import type { Finding } from "../../../shared/ownership/finding.ts";
-import { formatCount, toSanitizedLine } from "../../../shared/ownership/words.ts";
 import type { PreviewTarget } from "../../../shared/protocol/preview.ts";
 import {
   type ApplyUnitDiagnostic,
@@ -18,6 +17,7 @@ import {
   treeNodeLiveObjectRequest,
   unitProblemsRequest,
 } from "../../../shared/protocol/units.ts";
+import { formatCount, toSanitizedLine } from "../../../shared/util/text.ts";
 import { printBeforeAndAfter } from "../../checks/printers/public.ts";
 import {
   countActions,

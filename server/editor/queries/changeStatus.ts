@@ -4,7 +4,7 @@
  */
 import path from "node:path";
 import type { StatusBarState } from "../../../shared/messages.ts";
-import { formatList, toSanitizedLine } from "../../../shared/ownership/words.ts";
+import { formatList, toSanitizedLine } from "../../../shared/util/text.ts";
 import { getUnitName, listFindings, prefixUnitName } from "../../unit/plan/public.ts";
 import type { Plan } from "../../unit/types/public.ts";
 import type { Changes } from "../background/model.ts";

@@ -3,9 +3,9 @@
  * and one for each release of a chart or values file.
  */
 
-import { groupBy } from "../../../shared/fieldpath/collections.ts";
 import { shiftRange } from "../../../shared/manifest/model.ts";
-import { formatCount } from "../../../shared/ownership/words.ts";
+import { groupBy } from "../../../shared/util/collections.ts";
+import { formatCount } from "../../../shared/util/text.ts";
 import { getToolProfile, startsNothing } from "../../repository/deployers/public.ts";
 import { listObjects } from "../../unit/analysis/public.ts";
 import { isOwnUnit, listDocumentsFromFile, mapLensesToSourceFile } from "../../unit/builds/public.ts";

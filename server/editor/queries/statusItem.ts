@@ -2,7 +2,7 @@
 
 import type { StatusBarState, StatusIcon } from "../../../shared/messages.ts";
 import { composeFindingHeadline } from "../../../shared/ownership/finding.ts";
-import { findMostCommonString, formatCount, formatList, pluralize, toSanitizedLine } from "../../../shared/ownership/words.ts";
+import { findMostCommonString, formatCount, formatList, pluralize, toSanitizedLine } from "../../../shared/util/text.ts";
 import {
   appendVerdict,
   applierQuestion,

@@ -1,13 +1,14 @@
 /** The menu of the status bar item. */
 
-import { groupBy } from "../../../shared/fieldpath/collections.ts";
 import { createLineIndex } from "../../../shared/manifest/lineIndex.ts";
 import type { ApplierChoice, ApplierMenuRow, ClusterMenuRow, NamespaceMenuRow, StatusMenu } from "../../../shared/messages.ts";
 import { composeShortHeadline } from "../../../shared/ownership/finding.ts";
 import { getApplyMethod, mayApplyManifests } from "../../../shared/ownership/managers.ts";
 import { isAppliedClientSide } from "../../../shared/ownership/migration.ts";
 import type { Snapshot } from "../../../shared/ownership/snapshot.ts";
-import { describeLiveSource, describeNamespaceOrigin, toSanitizedLine } from "../../../shared/ownership/words.ts";
+import { describeLiveSource, describeNamespaceOrigin } from "../../../shared/ownership/words.ts";
+import { groupBy } from "../../../shared/util/collections.ts";
+import { toSanitizedLine } from "../../../shared/util/text.ts";
 import { describeApplier } from "../../checks/printers/public.ts";
 import type { ClusterTarget } from "../../io/cluster/ports.ts";
 import type { ResolvedProjectConfig } from "../../io/files/public.ts";

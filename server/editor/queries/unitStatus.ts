@@ -2,7 +2,7 @@
 
 import path from "node:path";
 import type { StatusBarState } from "../../../shared/messages.ts";
-import { toSanitizedLine } from "../../../shared/ownership/words.ts";
+import { toSanitizedLine } from "../../../shared/util/text.ts";
 import { isChartRole } from "../../io/files/public.ts";
 import { findUnitProblem, isOwnUnit } from "../../unit/builds/public.ts";
 import { isLiveDumpWithoutFindings } from "../../unit/liveState/public.ts";

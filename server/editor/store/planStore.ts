@@ -10,8 +10,8 @@
  *   shows.
  */
 
-import { getOrCompute } from "../../../shared/fieldpath/collections.ts";
 import type { PreviewTarget } from "../../../shared/protocol/preview.ts";
+import { getOrCompute } from "../../../shared/util/collections.ts";
 import { readTextFile } from "../../io/files/public.ts";
 import { getViewObjectId, summarize } from "../../unit/plan/public.ts";
 import type { ObjectQueries, Plan, PlanOptions, SessionHost } from "../../unit/types/public.ts";

@@ -7,7 +7,7 @@
  *   and where it knows of a failure that the commit cannot rule out.
  */
 
-import { getOrCompute, groupByEachKey, memoize } from "../../../shared/fieldpath/collections.ts";
+import { getOrCompute, groupByEachKey, memoize } from "../../../shared/util/collections.ts";
 import { listUnitAndAncestors } from "../../repository/catalog/public.ts";
 import { getObjectId } from "../../repository/deployers/public.ts";
 import { isForOtherCluster, listFindings, losesData, summarize } from "../../unit/plan/public.ts";

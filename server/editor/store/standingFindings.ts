@@ -1,9 +1,9 @@
 /** Combines an open file's own findings, which are ready at once, with those of the commit's plans for that file. */
 
-import { groupBy, memoize } from "../../../shared/fieldpath/collections.ts";
 import { computeSpanningEdit } from "../../../shared/manifest/applyEdits.ts";
 import { type Range, rangesTouch, shiftRange } from "../../../shared/manifest/model.ts";
 import type { Finding } from "../../../shared/ownership/finding.ts";
+import { groupBy, memoize } from "../../../shared/util/collections.ts";
 import { hasIgnoreComment, removesObject, serverWarning, undeployedFile, unusedFile } from "../../checks/rules/public.ts";
 import { getObjectId } from "../../repository/deployers/public.ts";
 import {

@@ -9,15 +9,10 @@ import { equalPaths, field, fieldPath, isAtOrBelow, serializePath } from "../../
 import { printPath } from "../../../shared/fieldpath/printPath.ts";
 import { getManagerDisplayName } from "../../../shared/ownership/managers.ts";
 import { isEntryOfApplier } from "../../../shared/ownership/owners.ts";
-import {
-  describeWriteMethod,
-  formatCount,
-  formatShortFieldPath,
-  formatShortValue,
-  toSanitizedLine,
-} from "../../../shared/ownership/words.ts";
+import { describeWriteMethod, formatShortFieldPath, formatShortValue } from "../../../shared/ownership/words.ts";
 import type { PreviewTarget } from "../../../shared/protocol/preview.ts";
 import type { OwnershipTreeNode } from "../../../shared/protocol/units.ts";
+import { formatCount, toSanitizedLine } from "../../../shared/util/text.ts";
 import { isTooLargeToPrint, listFieldOwners, type OwnedField, replaceMaskedSecretValues } from "../../checks/printers/public.ts";
 import { makeIdsUnique, toFileLocation } from "../../unit/plan/public.ts";
 import type { Plan, PlannedObject } from "../../unit/types/public.ts";

@@ -2,7 +2,7 @@
 
 import { containsOffset } from "../../../shared/manifest/model.ts";
 import type { StatusBarState } from "../../../shared/messages.ts";
-import { toSanitizedLine } from "../../../shared/ownership/words.ts";
+import { toSanitizedLine } from "../../../shared/util/text.ts";
 import { formatNotChecked } from "../../unit/plan/public.ts";
 import type { LocatedLens } from "../../unit/types/public.ts";
 import type { Obstacle } from "../store/model.ts";

@@ -4,9 +4,9 @@ import type { Offer } from "../../../shared/intents.ts";
 import type { LiveObjectUnavailable } from "../../../shared/messages.ts";
 import { composeShortHeadline, type Finding } from "../../../shared/ownership/finding.ts";
 import { getManagerDisplayName } from "../../../shared/ownership/managers.ts";
-import { formatCount, formatList, toSanitizedLine } from "../../../shared/ownership/words.ts";
 import type { ApplyPreview, ObjectDiff, PreviewApplyParams, PreviewProblem } from "../../../shared/protocol/preview.ts";
 import { deducedType } from "../../../shared/schema/deduced.ts";
+import { formatCount, formatList, toSanitizedLine } from "../../../shared/util/text.ts";
 import { composeDiff, type ObjectBeforeAndAfter } from "../../checks/printers/public.ts";
 import { applyConflict } from "../../checks/rules/public.ts";
 import {

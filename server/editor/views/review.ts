@@ -2,8 +2,9 @@
 
 import { labelIntent } from "../../../shared/intents.ts";
 import { composeShortHeadline } from "../../../shared/ownership/finding.ts";
-import { capitalize, formatList, formatObjectKey, formatShortFieldPath, toSanitizedLine } from "../../../shared/ownership/words.ts";
+import { formatObjectKey, formatShortFieldPath } from "../../../shared/ownership/words.ts";
 import { keepChoice, type Review, type ReviewProblem, type ReviewRow, removeChoice } from "../../../shared/protocol/review.ts";
+import { capitalize, formatList, toSanitizedLine } from "../../../shared/util/text.ts";
 import { describeWhatNewClusterLacks } from "../../checks/fixes/public.ts";
 import { describeAuthor, describeCaveats, summarizeEffects } from "../../unit/queries/public.ts";
 import type { LocatedUnownedField, ReviewedDispute, UnownedFieldRemoval } from "../../unit/types/public.ts";

@@ -1,8 +1,8 @@
 /** Lists the steps that the user must take after saving a review's edits: run its commands, and then apply. */
 
 import { listStepsBeforeCommands } from "../../../shared/ownership/finding.ts";
-import { capitalize, toSanitizedLine } from "../../../shared/ownership/words.ts";
 import type { ReviewStep } from "../../../shared/protocol/review.ts";
+import { capitalize, toSanitizedLine } from "../../../shared/util/text.ts";
 import { describeOptionStep } from "../../unit/queries/public.ts";
 import type { UnownedFieldRemoval } from "../../unit/types/public.ts";
 

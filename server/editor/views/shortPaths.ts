@@ -1,6 +1,6 @@
 /** Shortens the paths of overlays for the places that have one line: a lens, the status item and a row of the view. */
 
-import { groupByEachKey } from "../../../shared/fieldpath/collections.ts";
+import { groupByEachKey } from "../../../shared/util/collections.ts";
 
 const maxPathLength = 26;
 

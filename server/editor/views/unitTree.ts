@@ -1,7 +1,9 @@
 /** The rows of the open files and of Check Workspace: units, and their objects with what the apply does to each. */
-import { memoize } from "../../../shared/fieldpath/collections.ts";
-import { formatCount, formatObjectKey, toSanitizedLine } from "../../../shared/ownership/words.ts";
+
+import { formatObjectKey } from "../../../shared/ownership/words.ts";
 import type { OwnershipTreeNode } from "../../../shared/protocol/units.ts";
+import { memoize } from "../../../shared/util/collections.ts";
+import { formatCount, toSanitizedLine } from "../../../shared/util/text.ts";
 import {
   actionLabels,
   formatActionCounts,

@@ -2,9 +2,10 @@
  * Estimates what a user may list from the RBAC roles that are bound to them, by reading only: an access review would be a POST.
  * The estimate chooses which requests are worth sending. It misses roles that are bound to groups, and other authorizers.
  */
-import { getOrCompute } from "../../../shared/fieldpath/collections.ts";
+
 import { listAt, stringAt, stringsAt, type Value } from "../../../shared/fieldpath/value.ts";
 import { getApiGroup } from "../../../shared/schema/kindNames.ts";
+import { getOrCompute } from "../../../shared/util/collections.ts";
 import { isValidPathSegment } from "./apiPaths.ts";
 import type { ApiServerConnection } from "./connection.ts";
 import { listObjects } from "./listObjects.ts";

@@ -3,7 +3,7 @@
  * user's roles allow. If the roles cannot be read, it tries until three lists were refused cluster-wide, and three in each namespace.
  */
 import { setMaxListeners } from "node:events";
-import { getOrCompute } from "../../../shared/fieldpath/collections.ts";
+import { getOrCompute } from "../../../shared/util/collections.ts";
 import { createSemaphore } from "../async/semaphore.ts";
 import { type BoundRoleReader, createBoundRoleReader } from "./boundRoles.ts";
 import type { ApiServerConnection } from "./connection.ts";

@@ -1,9 +1,9 @@
 /** Resolves an object's REST path and interprets responses about it. */
 
-import { groupBy } from "../../../shared/fieldpath/collections.ts";
 import { listAt, stringAt, type Value } from "../../../shared/fieldpath/value.ts";
 import type { LiveSource } from "../../../shared/ownership/snapshot.ts";
 import { findBundledKind } from "../../../shared/schema/bundled.ts";
+import { groupBy } from "../../../shared/util/collections.ts";
 import { isValidPathSegment, toGroupVersionPath } from "./apiPaths.ts";
 import { type ApiAnswer, describeSecretFailure } from "./model.ts";
 import type { ObjectKey, ObjectReadResult } from "./ports.ts";

@@ -1,10 +1,10 @@
 /** Reads a manifest's context from disk: saved live objects, CRDs, and whether the file is applied directly. */
 
 import path from "node:path";
-import { getOrCompute, memoize } from "../../../shared/fieldpath/collections.ts";
 import { stringAt, type Value } from "../../../shared/fieldpath/value.ts";
 import type { UndeployedFile } from "../../../shared/manifest/model.ts";
 import type { CustomKind } from "../../../shared/schema/fromCrd.ts";
+import { getOrCompute, memoize } from "../../../shared/util/collections.ts";
 import { isSameJson } from "../caching/graph.ts";
 import { findGlobProblem, type GlobScope, getDisplayName, isWithin, listFolderAndAncestors, matchesAnyGlob } from "./findFiles.ts";
 import { type AppliedFolder, createAppliedFolderFinder, findChartDeclarations } from "./index/appliedFolders.ts";

@@ -1,8 +1,8 @@
 /** Glob search and path helpers. The search skips folders that hold none of the workspace's own manifests, and is bounded in size. */
 
 import path from "node:path";
-import { getOrCompute, memoize } from "../../../shared/fieldpath/collections.ts";
 import { findGlobLimitError, getGlobBaseFolder, parseGlob } from "../../../shared/manifest/glob.ts";
+import { getOrCompute, memoize } from "../../../shared/util/collections.ts";
 import { toAbsolutePath, toRelativePath } from "./paths.ts";
 import {
   getErrorCode,

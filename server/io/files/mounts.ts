@@ -3,7 +3,7 @@
  * `regularFile.ts` look here first, so the index and the renderers read such a folder like any other, and none of it is written to disk.
  */
 import path from "node:path";
-import { collectReachable, getOrCompute } from "../../../shared/fieldpath/collections.ts";
+import { collectReachable, getOrCompute } from "../../../shared/util/collections.ts";
 import { isNormalAbsolutePath } from "./paths.ts";
 
 /** What a mount has at a path, in place of what the working tree has. */

@@ -5,10 +5,10 @@
  */
 
 import path from "node:path";
-import { memoize } from "../../../shared/fieldpath/collections.ts";
 import { type Glob, parseGlob } from "../../../shared/manifest/glob.ts";
 import { createLineIndex } from "../../../shared/manifest/lineIndex.ts";
 import { type ParsedPathRules, type PathRule, type ProjectConfigProblem, parsePathRules } from "../../../shared/manifest/pathRules.ts";
+import { memoize } from "../../../shared/util/collections.ts";
 import { listReleaseEntries, type ReleaseEntry, selectReleasesUsingFile } from "./configuredReleases.ts";
 import { getDisplayName, listFolderAndAncestors, toSlashes } from "./findFiles.ts";
 import { createParsedFileCache } from "./parsedFiles.ts";

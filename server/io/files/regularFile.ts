@@ -8,7 +8,7 @@ import fs, { type Dirent, type Stats } from "node:fs";
 import { readdir, realpath } from "node:fs/promises";
 import path from "node:path";
 import { promisify } from "node:util";
-import { memoize } from "../../../shared/fieldpath/collections.ts";
+import { memoize } from "../../../shared/util/collections.ts";
 import { findDiskMemo, findRememberedText, rememberText } from "./diskMemo.ts";
 import { createErrorWithCode, maxSyncReadBytes, readFileAsync, readFileSync, readSmallTextSync } from "./fileCalls.ts";
 import { findMountedPath, findUnchangedDiskPath, type MountedPath, toMountPath } from "./mounts.ts";

@@ -3,12 +3,12 @@
  * it mentions a requested name, and the parsed objects may be garbage-collected later.
  */
 
-import { groupByEachKey } from "../../../shared/fieldpath/collections.ts";
 import { stringAt, type Value } from "../../../shared/fieldpath/value.ts";
 import { splitDocuments } from "../../../shared/manifest/documents.ts";
 import { readDocumentsAsKubectl } from "../../../shared/manifest/kubectlValues.ts";
 import type { ObjectKey } from "../../../shared/manifest/model.ts";
 import { getApiGroup } from "../../../shared/schema/kindNames.ts";
+import { groupByEachKey } from "../../../shared/util/collections.ts";
 import { type GlobScope, getDisplayName } from "./findFiles.ts";
 import { createParsedFileCache, type ParsedFile } from "./parsedFiles.ts";
 import type { UnreadableFileHandler } from "./regularFile.ts";

@@ -1,7 +1,7 @@
 /** Text files are UTF-8, or UTF-16 with a byte order mark as Windows PowerShell writes them. kubectl reads both. */
 import { TextDecoder } from "node:util";
-import { getOrCompute } from "../../../shared/fieldpath/collections.ts";
 import { gitCryptHeader } from "../../../shared/manifest/gitCrypt.ts";
+import { getOrCompute } from "../../../shared/util/collections.ts";
 
 type Encoding = "utf-8" | "utf-16le" | "utf-16be";
 

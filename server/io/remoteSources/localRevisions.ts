@@ -1,6 +1,6 @@
 /** Reads the tags and commits that deployers pin from the local clone, so that they need no fetch. The working tree and index are not touched. */
 
-import { getOrCompute } from "../../../shared/fieldpath/collections.ts";
+import { getOrCompute } from "../../../shared/util/collections.ts";
 import { findLocalGit, type GitOptions } from "../files/git/git.ts";
 import { createIgnoreLookup, type IsIgnored } from "../files/git/ignoredFiles.ts";
 import { createLineEndLookup, type FindCrlfHandling } from "../files/git/lineEnds.ts";

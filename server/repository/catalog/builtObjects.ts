@@ -1,7 +1,8 @@
 /** Matches the deployer objects in a rendering to the documents that they are built from, whose names an overlay may have changed. */
-import { createNameDeduplicator, getOrCompute, memoize } from "../../../shared/fieldpath/collections.ts";
+
 import { stringAt } from "../../../shared/fieldpath/value.ts";
 import type { Range } from "../../../shared/manifest/model.ts";
+import { createNameDeduplicator, getOrCompute, memoize } from "../../../shared/util/collections.ts";
 import { findIndexedObjects, formatKindNamespaceName, type IndexedObject } from "../../io/files/public.ts";
 import { unitDiscoveries } from "../deployers/registry.ts";
 import { toLocatedValue } from "../render/kustomize/sources.ts";

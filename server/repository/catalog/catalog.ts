@@ -1,6 +1,6 @@
 /** Finds the apply units of a workspace and renders them. */
 
-import { groupBy, memoize } from "../../../shared/fieldpath/collections.ts";
+import { groupBy, memoize } from "../../../shared/util/collections.ts";
 import { findIndexedObjects, type WorkspaceFiles } from "../../io/files/public.ts";
 import type { RemoteSourceResolver } from "../../io/remoteSources/public.ts";
 import type { ApplyUnit } from "../deployers/applyUnit.ts";

@@ -1,9 +1,9 @@
 /** The editor's view of the catalog: for each open file, the apply unit that it belongs to, and the units that it configures. */
 
-import { getOrCompute, groupBy, groupByEachKey, memoize } from "../../../shared/fieldpath/collections.ts";
 import { equalValues } from "../../../shared/fieldpath/compare.ts";
 import { listAt, stringAt } from "../../../shared/fieldpath/value.ts";
-import { formatList } from "../../../shared/ownership/words.ts";
+import { getOrCompute, groupBy, groupByEachKey, memoize } from "../../../shared/util/collections.ts";
+import { formatList } from "../../../shared/util/text.ts";
 import { formatKindAndName, type WorkspaceFiles } from "../../io/files/public.ts";
 import { type ApplyUnit, getRepositoryRelativeName } from "../deployers/applyUnit.ts";
 import { createConfiguredUnit } from "../deployers/helm/discovery.ts";

@@ -5,9 +5,9 @@
 
 import { availableParallelism } from "node:os";
 import path from "node:path";
-import { groupBy } from "../../../shared/fieldpath/collections.ts";
 import { printJson } from "../../../shared/fieldpath/json.ts";
 import { listAt, stringAt, type Value } from "../../../shared/fieldpath/value.ts";
+import { groupBy } from "../../../shared/util/collections.ts";
 import { mapConcurrently } from "../../io/async/public.ts";
 import {
   type ApplyDeclaration,

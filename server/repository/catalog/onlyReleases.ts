@@ -5,12 +5,12 @@
  */
 
 import path from "node:path";
-import { getOrCompute } from "../../../shared/fieldpath/collections.ts";
 import { listAt, stringAt } from "../../../shared/fieldpath/value.ts";
 import { chartLabelKey, type HelmRelease, parseChartLabel } from "../../../shared/manifest/helmMetadata.ts";
 import { readDocumentsAsKubectl } from "../../../shared/manifest/kubectlValues.ts";
 import { readObjectKey } from "../../../shared/manifest/objectKey.ts";
 import type { InstalledRelease } from "../../../shared/ownership/installedReleases.ts";
+import { getOrCompute } from "../../../shared/util/collections.ts";
 import { findReadRefusal, findStats, isWithin, readTextFile, type WorkspaceFiles } from "../../io/files/public.ts";
 import type { ApplyUnit, ReleaseRequest } from "../deployers/applyUnit.ts";
 import { createReleaseUnit, findChartFile, findChartFolder } from "../deployers/helm/discovery.ts";

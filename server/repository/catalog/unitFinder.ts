@@ -1,7 +1,7 @@
 /** Finds units from the index alone. A deployer object that several overlays build is one unit for each of them. */
 
 import path from "node:path";
-import { getOrCompute, memoize } from "../../../shared/fieldpath/collections.ts";
+import { getOrCompute, memoize } from "../../../shared/util/collections.ts";
 import {
   type AppliedFolder,
   type ApplyDeclaration,

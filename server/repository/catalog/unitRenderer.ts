@@ -4,10 +4,10 @@
  */
 
 import path from "node:path";
-import { getOrCompute, groupBy, memoize } from "../../../shared/fieldpath/collections.ts";
 import { equalValues } from "../../../shared/fieldpath/compare.ts";
 import { printJson } from "../../../shared/fieldpath/json.ts";
 import { isMap, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
+import { getOrCompute, groupBy, memoize } from "../../../shared/util/collections.ts";
 import {
   type ApplyDeclaration,
   type CommitView,

@@ -1,8 +1,8 @@
 /** The entries of a deployer object's ignore list: where they are written, and which of them match none of the unit's objects. */
 import { listAt, stringAt, type Value } from "../../../shared/fieldpath/value.ts";
 import { nameContainsPlaceholder } from "../../../shared/manifest/placeholders.ts";
-import { formatList } from "../../../shared/ownership/words.ts";
 import { findBundledKind } from "../../../shared/schema/bundled.ts";
+import { formatList } from "../../../shared/util/text.ts";
 import { unmatchedIgnoreRule } from "../../checks/rules/public.ts";
 import { type LocatedValue, locateValue } from "../render/locatedValues.ts";
 import type { Rendering } from "../render/model.ts";

@@ -1,7 +1,7 @@
 /** Finds and lists the folder that a deployer's Git source names. */
 
 import path from "node:path";
-import { getOrCompute } from "../../../shared/fieldpath/collections.ts";
+import { getOrCompute } from "../../../shared/util/collections.ts";
 import {
   type GitSource,
   hasSameRepositoryName,

@@ -1,6 +1,5 @@
 /** Types for the rendered output of a kustomization or Helm chart, and its source map. */
 
-import { memoize } from "../../../shared/fieldpath/collections.ts";
 import { toJsonPointer } from "../../../shared/fieldpath/jsonPointer.ts";
 import type { FieldPath } from "../../../shared/fieldpath/pathElement.ts";
 import type { Value } from "../../../shared/fieldpath/value.ts";
@@ -9,6 +8,7 @@ import { toKeyPath } from "../../../shared/manifest/keyPaths.ts";
 import type { Range } from "../../../shared/manifest/model.ts";
 import type { DeployerRejection, UnknownTemplateInput, UnsetVariables } from "../../../shared/ownership/renderFacts.ts";
 import type { SchemaType } from "../../../shared/schema/model.ts";
+import { memoize } from "../../../shared/util/collections.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";
 import type { StaleSource } from "../../io/remoteSources/public.ts";
 

@@ -6,12 +6,12 @@
  */
 
 import { isDeepStrictEqual } from "node:util";
-import { getOrCompute, memoize } from "../../../shared/fieldpath/collections.ts";
 import type { Finding } from "../../../shared/ownership/finding.ts";
 import type { HistoryRequest } from "../../../shared/ownership/history/model.ts";
 import { getFinalApplyOutcome } from "../../../shared/ownership/outcome.ts";
 import type { Snapshot } from "../../../shared/ownership/snapshot.ts";
 import { getObjectNameWithoutContext } from "../../../shared/ownership/words.ts";
+import { getOrCompute, memoize } from "../../../shared/util/collections.ts";
 import { checkSnapshot, sameObjectTwice } from "../../checks/rules/public.ts";
 import { type Derived, type GraphInput, hasSameElements, isSameJson } from "../../io/caching/graph.ts";
 import { LRUCache } from "../../io/caching/lruCache.ts";

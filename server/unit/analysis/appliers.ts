@@ -4,13 +4,13 @@
  * object's own evidence votes, so there is no circular dependency.
  */
 
-import { getOrCompute, memoize } from "../../../shared/fieldpath/collections.ts";
 import { readReleaseAnnotations } from "../../../shared/manifest/helmMetadata.ts";
 import { chooseApplier } from "../../../shared/ownership/appliers/applier.ts";
 import { createFolderApplierTally, type MajorityApplier } from "../../../shared/ownership/appliers/folderVotes.ts";
 import { inferApplier, inferApplierForFirstApply } from "../../../shared/ownership/appliers/inferApplier.ts";
 import { inferFromNeighbours, mayVote, needsNeighbours } from "../../../shared/ownership/appliers/neighbourVotes.ts";
 import { type Applier, getUpToDateLiveObject, isSimulated, type LiveLookupResult } from "../../../shared/ownership/snapshot.ts";
+import { getOrCompute, memoize } from "../../../shared/util/collections.ts";
 import { type Derived, hasSameElements, isSameJson } from "../../io/caching/graph.ts";
 import type { DeployerObject } from "../../io/files/public.ts";
 import {

@@ -3,9 +3,9 @@
  * from document summaries, so unique objects cost nothing.
  */
 import { isDeepStrictEqual } from "node:util";
-import { getOrCompute, groupBy } from "../../../shared/fieldpath/collections.ts";
 import { equalValues } from "../../../shared/fieldpath/compare.ts";
 import { isPodPolicy, type PodPolicyChange, toPodPolicyChange } from "../../../shared/ownership/admission/model.ts";
+import { getOrCompute, groupBy } from "../../../shared/util/collections.ts";
 import { getVersionedId } from "../../repository/deployers/public.ts";
 import { type DocumentCache, isComparedWithLive, toNamespaceId } from "../openFiles/documentCache.ts";
 import type { ObjectSummary, OpenFile, YamlDocument } from "../openFiles/openFile.ts";

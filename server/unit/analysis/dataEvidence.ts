@@ -4,7 +4,8 @@ import { listAt, stringAt, type Value } from "../../../shared/fieldpath/value.ts
 import { dependsOnOwnedClaims, judgeDeletion } from "../../../shared/ownership/data/judgeDeletion.ts";
 import type { DataFate, DeletedClaim } from "../../../shared/ownership/data/model.ts";
 import { getUpToDateLiveObject } from "../../../shared/ownership/snapshot.ts";
-import { formatList, formatObjectKey } from "../../../shared/ownership/words.ts";
+import { formatObjectKey } from "../../../shared/ownership/words.ts";
+import { formatList } from "../../../shared/util/text.ts";
 import type { ClusterTarget, ObjectKey } from "../../io/cluster/ports.ts";
 import type { NotCheckedReason } from "../../repository/deployers/public.ts";
 import type { Rendering } from "../../repository/render/public.ts";

@@ -3,8 +3,8 @@
  * they are controllers. They then count as controllers on every other object too.
  */
 
-import { memoize } from "../../../shared/fieldpath/collections.ts";
 import { listEvidentControllers } from "../../../shared/ownership/roleEvidence.ts";
+import { memoize } from "../../../shared/util/collections.ts";
 import { hasSameElements } from "../../io/caching/graph.ts";
 import type { SessionSources } from "../liveState/sources.ts";
 import { isComparedWithLive } from "../openFiles/documentCache.ts";

@@ -1,12 +1,12 @@
 /** The fixes of a file's findings, with offsets in the whole file. */
 
 import { isDeepStrictEqual } from "node:util";
-import { memoize } from "../../../shared/fieldpath/collections.ts";
 import { applyEdits } from "../../../shared/manifest/applyEdits.ts";
 import { type Range, rangesTouch, type TextEdit } from "../../../shared/manifest/model.ts";
 import { hasSecretValues } from "../../../shared/manifest/writtenText.ts";
 import type { Snapshot } from "../../../shared/ownership/snapshot.ts";
-import { formatCount } from "../../../shared/ownership/words.ts";
+import { memoize } from "../../../shared/util/collections.ts";
+import { formatCount } from "../../../shared/util/text.ts";
 import { type FindingToFix, fixAll, listSimulatedFixes, type SavedFile, simulateEdits } from "../../checks/fixes/public.ts";
 import { LRUCache } from "../../io/caching/lruCache.ts";
 import type { OpenFile, YamlDocument } from "../openFiles/openFile.ts";

@@ -1,10 +1,10 @@
 /** Finds the evidence that a text which looks like a placeholder is really sent as it is written. */
 
-import { memoize } from "../../../shared/fieldpath/collections.ts";
 import type { ManifestObject } from "../../../shared/manifest/model.ts";
 import { collectTexts, containsPlaceholder, mayHavePlaceholder } from "../../../shared/manifest/placeholders.ts";
 import { readLastAppliedObject } from "../../../shared/ownership/owners.ts";
 import type { LiveLookupResult, LiveObject } from "../../../shared/ownership/snapshot.ts";
+import { memoize } from "../../../shared/util/collections.ts";
 import { unknownValuePlaceholder } from "../../repository/render/public.ts";
 
 /** `isFinal`: the object is rendered as its deployer sends it, so no later step can substitute anything. */

@@ -4,11 +4,11 @@
  */
 
 import path from "node:path";
-import { getOrCompute } from "../../../shared/fieldpath/collections.ts";
 import { couldBeManifest } from "../../../shared/manifest/couldBeManifest.ts";
 import { inferApplier } from "../../../shared/ownership/appliers/inferApplier.ts";
 import { mayVote } from "../../../shared/ownership/appliers/neighbourVotes.ts";
 import type { Applier } from "../../../shared/ownership/snapshot.ts";
+import { getOrCompute } from "../../../shared/util/collections.ts";
 import { LRUCache } from "../../io/caching/lruCache.ts";
 import { findMatchingFiles, findReadRefusal, isWithin, listFolderAndAncestors, readTextFile } from "../../io/files/public.ts";
 import { helmCliDeployer } from "../../repository/deployers/public.ts";

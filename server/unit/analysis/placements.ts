@@ -3,8 +3,8 @@
  * validated as without a cluster, and nothing is compared or pruned.
  */
 
-import { getOrCompute, memoize } from "../../../shared/fieldpath/collections.ts";
 import { stringAt } from "../../../shared/fieldpath/value.ts";
+import { getOrCompute, memoize } from "../../../shared/util/collections.ts";
 import { type Derived, isSameJson } from "../../io/caching/graph.ts";
 import type { ClusterTarget } from "../../io/cluster/ports.ts";
 import type { DeployerObject } from "../../io/files/public.ts";

@@ -4,12 +4,13 @@
  * may protect it. Invariants: no other result waits for this work, and a folder is not rendered until its inventory is known.
  */
 
-import { getOrCompute, memoize } from "../../../shared/fieldpath/collections.ts";
 import { equalValues } from "../../../shared/fieldpath/compare.ts";
 import { stringAt, type Value } from "../../../shared/fieldpath/value.ts";
 import type { GapCause } from "../../../shared/manifest/gapCause.ts";
 import { getUpToDateLiveObject } from "../../../shared/ownership/snapshot.ts";
-import { formatList, formatObjectKey } from "../../../shared/ownership/words.ts";
+import { formatObjectKey } from "../../../shared/ownership/words.ts";
+import { getOrCompute, memoize } from "../../../shared/util/collections.ts";
+import { formatList } from "../../../shared/util/text.ts";
 import { deletionLosesData } from "../../checks/rules/public.ts";
 import { type Derived, isSameJson } from "../../io/caching/graph.ts";
 import type { ClusterTarget, ObjectKey } from "../../io/cluster/ports.ts";

@@ -1,6 +1,5 @@
 /** Chooses source locations for findings about removed objects, which no longer appear in any file. */
 
-import { memoize } from "../../../shared/fieldpath/collections.ts";
 import { toJsonPointer } from "../../../shared/fieldpath/jsonPointer.ts";
 import { type Value, valueAt } from "../../../shared/fieldpath/value.ts";
 import { hookAnnotation, readHookEvents } from "../../../shared/manifest/helmMetadata.ts";
@@ -9,6 +8,7 @@ import { readObjectKey } from "../../../shared/manifest/objectKey.ts";
 import type { PrunedObject } from "../../../shared/ownership/applyPolicy.ts";
 import { composeFindingHeadline } from "../../../shared/ownership/finding.ts";
 import type { LiveSource } from "../../../shared/ownership/snapshot.ts";
+import { memoize } from "../../../shared/util/collections.ts";
 import { escapeMarkdown } from "../../checks/printers/public.ts";
 import { createFindingUnlessSuppressed, describePrunedObjects, explainPrunedObject, removesObject } from "../../checks/rules/public.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";

@@ -3,7 +3,6 @@
  * writes a Secret, a release's HelmRelease, and the manifests of other releases.
  */
 
-import { getOrCompute } from "../../../shared/fieldpath/collections.ts";
 import type { Value } from "../../../shared/fieldpath/value.ts";
 import {
   findNewlyReplacedSecretName,
@@ -12,6 +11,7 @@ import {
   listWritingExternalSecrets,
 } from "../../../shared/ownership/externalSecrets.ts";
 import { getUpToDateLiveObject, type Snapshot } from "../../../shared/ownership/snapshot.ts";
+import { getOrCompute } from "../../../shared/util/collections.ts";
 import { type Derived, isSameJson } from "../../io/caching/graph.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";
 import {

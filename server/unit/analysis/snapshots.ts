@@ -3,7 +3,6 @@
  * small enough to cache per object, so that nothing is recomputed while they are unchanged.
  */
 
-import { withOwnMemoizedResults } from "../../../shared/fieldpath/collections.ts";
 import { equalValues } from "../../../shared/fieldpath/compare.ts";
 import { asMap, stringAt, type Value, valueAt, withEntry } from "../../../shared/fieldpath/value.ts";
 import type { ManifestObject } from "../../../shared/manifest/model.ts";
@@ -16,9 +15,10 @@ import {
   type LiveLookupResult,
   type Snapshot,
 } from "../../../shared/ownership/snapshot.ts";
-import { formatAge } from "../../../shared/ownership/words.ts";
 import { dropUndeclaredFields } from "../../../shared/ownership/writes/predictWrite.ts";
 import { getClusterLookupNamespace } from "../../../shared/ownership/writes/sentObject.ts";
+import { withOwnMemoizedResults } from "../../../shared/util/collections.ts";
+import { formatAge } from "../../../shared/util/text.ts";
 import { hasSameElements, isSameJson } from "../../io/caching/graph.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";
 import {

@@ -1,6 +1,6 @@
 /** The analysis of the open files together with that of their builds. */
 
-import { memoize } from "../../../shared/fieldpath/collections.ts";
+import { memoize } from "../../../shared/util/collections.ts";
 import { hasSameElements } from "../../io/caching/graph.ts";
 import type { FileAnalyzer } from "../analysis/analysis.ts";
 import type { SnapshotDependencies } from "../analysis/snapshots.ts";

@@ -1,11 +1,12 @@
 /** The hidden open files that hold rendered text, so that the rules see what is really applied. */
-import { getOrCompute, memoize } from "../../../shared/fieldpath/collections.ts";
+
 import { equalValues } from "../../../shared/fieldpath/compare.ts";
 import { printJson } from "../../../shared/fieldpath/json.ts";
 import { isMap, stringAt, type Value, type ValueMap } from "../../../shared/fieldpath/value.ts";
 import { readObjectKey } from "../../../shared/manifest/objectKey.ts";
 import { parseDirectiveComments } from "../../../shared/manifest/parseDocument.ts";
 import type { RenderFacts } from "../../../shared/ownership/renderFacts.ts";
+import { getOrCompute, memoize } from "../../../shared/util/collections.ts";
 import { type IncrementalGraph, isSameJson } from "../../io/caching/graph.ts";
 import type { DeployerObject } from "../../io/files/public.ts";
 import { hasGuessedValues, type RenderedUnit } from "../../repository/catalog/public.ts";

@@ -1,7 +1,7 @@
 /** Keeps the units of the open files rendered. `sourceLocations.ts` maps the findings of a build back to its source files. */
 
-import { memoize } from "../../../shared/fieldpath/collections.ts";
 import { parseDocumentTrees } from "../../../shared/manifest/documents.ts";
+import { memoize } from "../../../shared/util/collections.ts";
 import { isSameJson } from "../../io/caching/graph.ts";
 import type { DeployerObject } from "../../io/files/public.ts";
 import type { ObjectInCluster, RenderedUnit } from "../../repository/catalog/public.ts";

@@ -2,10 +2,10 @@
  * Finds the CRDs in a chart's `crds/` folders that an apply creates if the cluster lacks them. These CRDs are not part of the Helm release.
  */
 
-import { getOrCompute, memoize } from "../../../shared/fieldpath/collections.ts";
 import type { Value } from "../../../shared/fieldpath/value.ts";
 import { readObjectKey } from "../../../shared/manifest/objectKey.ts";
 import { readCrdKindNames } from "../../../shared/schema/fromCrd.ts";
+import { getOrCompute, memoize } from "../../../shared/util/collections.ts";
 import { LRUCache } from "../../io/caching/lruCache.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";
 import { parseCrds } from "../../io/files/public.ts";

@@ -8,7 +8,8 @@ import type { Snapshot } from "../../../shared/ownership/snapshot.ts";
 import { compareCollections, explainEquivalentValues } from "../../../shared/ownership/text/changeText.ts";
 import { shortenDifferingValues } from "../../../shared/ownership/text/differingText.ts";
 import { findUnknownInputAffecting } from "../../../shared/ownership/unknownInputs.ts";
-import { capitalize, formatOwnerNames, formatShortFieldPath } from "../../../shared/ownership/words.ts";
+import { formatOwnerNames, formatShortFieldPath } from "../../../shared/ownership/words.ts";
+import { capitalize } from "../../../shared/util/text.ts";
 import type { AdviceContext } from "../../checks/resolutions/public.ts";
 import { onlyAddsTo } from "../../checks/resolutions/public.ts";
 import {

@@ -2,9 +2,10 @@
  * Tells from live objects which of several variants a cluster runs, such as the overlays of one base. The editor and the command line both
  * decide by these functions.
  */
-import { memoize } from "../../../shared/fieldpath/collections.ts";
+
 import { equalValues } from "../../../shared/fieldpath/compare.ts";
 import { isList, isMap, stringAt, type Value } from "../../../shared/fieldpath/value.ts";
+import { memoize } from "../../../shared/util/collections.ts";
 import type { DeployerObject } from "../../io/files/public.ts";
 import type { ObjectInCluster } from "../../repository/catalog/public.ts";
 import { isTrackedBy } from "../../repository/deployers/public.ts";

@@ -2,10 +2,10 @@
 
 import type { Conflict } from "../../../shared/apply/model.ts";
 import { predictApply } from "../../../shared/apply/predictApply.ts";
-import { memoize } from "../../../shared/fieldpath/collections.ts";
 import { isMap, type ValueMap } from "../../../shared/fieldpath/value.ts";
 import { isHelmManager } from "../../../shared/ownership/managers.ts";
 import type { LiveObject, Snapshot } from "../../../shared/ownership/snapshot.ts";
+import { memoize } from "../../../shared/util/collections.ts";
 import type { InstalledCrd } from "../../repository/deployers/public.ts";
 import type { SnapshotDependencies } from "../analysis/snapshots.ts";
 import { locateObjects } from "../openFiles/documentCache.ts";

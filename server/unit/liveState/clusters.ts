@@ -1,7 +1,7 @@
 /** Provides access to clusters. The cluster client is loaded lazily, and requires the user's consent and a trusted workspace. */
 
 import type { TargetClusterResponse } from "../../../shared/messages.ts";
-import { toSanitizedLine } from "../../../shared/ownership/words.ts";
+import { toSanitizedLine } from "../../../shared/util/text.ts";
 import type { Cluster, ClusterTarget, ConnectionDetails, TargetDescription } from "../../io/cluster/ports.ts";
 import { getTargetId, type SessionConfig } from "../openFiles/targets.ts";
 import type { SessionOptions } from "../types/session.ts";

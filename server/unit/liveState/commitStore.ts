@@ -3,8 +3,8 @@
  * gets an answer, even if only "unreadable", so a loop that reads until nothing is missing terminates.
  */
 
-import { getOrCompute, memoize } from "../../../shared/fieldpath/collections.ts";
 import type { CommitHistory, CommittedVersion, HistoryRequest } from "../../../shared/ownership/history/model.ts";
+import { getOrCompute, memoize } from "../../../shared/util/collections.ts";
 import type { GraphInput } from "../../io/caching/graph.ts";
 import { LRUCache } from "../../io/caching/lruCache.ts";
 import { createHistoryReader, findStats, type GitHistory, type HistoryReader, readTextFile } from "../../io/files/public.ts";

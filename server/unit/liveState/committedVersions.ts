@@ -2,11 +2,11 @@
 
 import { createHash } from "node:crypto";
 import path from "node:path";
-import { getOrCompute } from "../../../shared/fieldpath/collections.ts";
 import type { Value } from "../../../shared/fieldpath/value.ts";
 import { readObjectKey } from "../../../shared/manifest/objectKey.ts";
 import type { CommittedVersion } from "../../../shared/ownership/history/model.ts";
 import { maskSecret } from "../../../shared/ownership/secrets.ts";
+import { getOrCompute } from "../../../shared/util/collections.ts";
 import { hashWithProcessKey } from "../../io/files/processDigest.ts";
 import { decodeText, findRepositoryRoot, findStats, isWithin, readRegularFile } from "../../io/files/public.ts";
 import type { RenderedUnit } from "../../repository/catalog/public.ts";

@@ -1,7 +1,7 @@
 /** Finds out which major version of Helm a unit's controller renders with, from objects that the plan reads anyway. */
 
-import { getOrCompute } from "../../../shared/fieldpath/collections.ts";
 import type { Value } from "../../../shared/fieldpath/value.ts";
+import { getOrCompute } from "../../../shared/util/collections.ts";
 import { LRUCache } from "../../io/caching/lruCache.ts";
 import type { Cluster, ClusterTarget, DeployersHelm, ObjectKey } from "../../io/cluster/ports.ts";
 import type { DeployerObject, WorkspaceFiles } from "../../io/files/public.ts";

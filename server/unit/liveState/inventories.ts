@@ -5,7 +5,7 @@
 
 import { listAt, stringAt, type Value } from "../../../shared/fieldpath/value.ts";
 import { findOwningHelmRelease } from "../../../shared/ownership/owningRelease.ts";
-import { formatList, pluralize } from "../../../shared/ownership/words.ts";
+import { formatList, pluralize } from "../../../shared/util/text.ts";
 import { isSameJson } from "../../io/caching/graph.ts";
 import type { ClusterTarget, ObjectKey, ReleaseObjects } from "../../io/cluster/ports.ts";
 import type { DeployerObject } from "../../io/files/public.ts";

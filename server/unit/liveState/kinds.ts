@@ -5,11 +5,11 @@
  */
 
 import { getResetFields } from "../../../shared/apply/resetFields.ts";
-import { getOrCompute } from "../../../shared/fieldpath/collections.ts";
 import type { KindInfo } from "../../../shared/ownership/snapshot.ts";
 import { findBundledKind } from "../../../shared/schema/bundled.ts";
 import { deducedType } from "../../../shared/schema/deduced.ts";
 import type { SchemaType } from "../../../shared/schema/model.ts";
+import { getOrCompute } from "../../../shared/util/collections.ts";
 import { waitAtMost } from "../../io/async/public.ts";
 import type { Derived } from "../../io/caching/graph.ts";
 import { LRUCache } from "../../io/caching/lruCache.ts";

@@ -4,9 +4,9 @@
  * and flagged as stale.
  */
 
-import { getOrCompute } from "../../../shared/fieldpath/collections.ts";
 import type { LiveLookupResult } from "../../../shared/ownership/snapshot.ts";
 import { formatObjectKey } from "../../../shared/ownership/words.ts";
+import { getOrCompute } from "../../../shared/util/collections.ts";
 import { computeBackoffMs } from "../../io/async/public.ts";
 import type { Cluster, ClusterTarget, ObjectKey, ObjectReadResult } from "../../io/cluster/ports.ts";
 import { formatStackWithoutMessage } from "../../io/process/safeStack.ts";

@@ -3,10 +3,10 @@
  * requests.
  */
 
-import { getOrCompute } from "../../../shared/fieldpath/collections.ts";
 import { stringAt, type Value } from "../../../shared/fieldpath/value.ts";
 import { readObjectKey } from "../../../shared/manifest/objectKey.ts";
 import type { LiveLookupResult } from "../../../shared/ownership/snapshot.ts";
+import { getOrCompute } from "../../../shared/util/collections.ts";
 import { type Derived, isSameJson } from "../../io/caching/graph.ts";
 import { LRUCache } from "../../io/caching/lruCache.ts";
 import type { Cluster, ClusterTarget, ObjectKey } from "../../io/cluster/ports.ts";

@@ -2,9 +2,9 @@
  * Caches lists of live objects for the editor. The editor never waits: it gets the cached list, and is notified when a newer one arrives.
  */
 
-import { getOrCompute } from "../../../shared/fieldpath/collections.ts";
 import { equalValues } from "../../../shared/fieldpath/compare.ts";
 import type { Value } from "../../../shared/fieldpath/value.ts";
+import { getOrCompute } from "../../../shared/util/collections.ts";
 import { LRUCache } from "../../io/caching/lruCache.ts";
 import type { ClusterTarget, ListableCustomResource, ObjectList } from "../../io/cluster/ports.ts";
 import { getTargetId } from "../openFiles/targets.ts";

@@ -4,7 +4,6 @@
  * Invariant: no value of a Secret is kept.
  */
 
-import { getOrCompute } from "../../../shared/fieldpath/collections.ts";
 import type { Value } from "../../../shared/fieldpath/value.ts";
 import { splitDocuments } from "../../../shared/manifest/documents.ts";
 import {
@@ -19,6 +18,7 @@ import { parseDocument } from "../../../shared/manifest/parseDocument.ts";
 import type { InstalledRelease } from "../../../shared/ownership/installedReleases.ts";
 import { mayApplyManifests } from "../../../shared/ownership/managers.ts";
 import type { LiveObject, Snapshot } from "../../../shared/ownership/snapshot.ts";
+import { getOrCompute } from "../../../shared/util/collections.ts";
 import { type Derived, isSameJson } from "../../io/caching/graph.ts";
 import type { ClusterTarget, ObjectKey, ReleaseRevision, StoredReleaseResult } from "../../io/cluster/ports.ts";
 import {

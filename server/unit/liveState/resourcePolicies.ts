@@ -3,9 +3,9 @@
  * gap. A forbidden list is not repeated.
  */
 
-import { memoize } from "../../../shared/fieldpath/collections.ts";
 import { equalValues } from "../../../shared/fieldpath/compare.ts";
 import type { Value } from "../../../shared/fieldpath/value.ts";
+import { memoize } from "../../../shared/util/collections.ts";
 import type { ClusterTarget, ObjectList } from "../../io/cluster/ports.ts";
 import { getTargetId } from "../openFiles/targets.ts";
 import type { SessionEnvironment } from "./environment.ts";

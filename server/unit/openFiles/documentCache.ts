@@ -3,7 +3,6 @@
  * exhaust memory. A small summary is kept for every document.
  */
 
-import { getOrCompute, groupByEachKey, memoize } from "../../../shared/fieldpath/collections.ts";
 import { isList, isMap, stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
 import { isLockedByGitCrypt } from "../../../shared/manifest/gitCrypt.ts";
 import { readHookEvents } from "../../../shared/manifest/helmMetadata.ts";
@@ -16,6 +15,7 @@ import { readManifestLinks } from "../../../shared/ownership/references.ts";
 import { maskSecret, mentionsSecretKind } from "../../../shared/ownership/secrets.ts";
 import { findBundledKind } from "../../../shared/schema/bundled.ts";
 import { readCrdKindNames } from "../../../shared/schema/fromCrd.ts";
+import { getOrCompute, groupByEachKey, memoize } from "../../../shared/util/collections.ts";
 import { hasSameElements, type IncrementalGraph, isSameJson } from "../../io/caching/graph.ts";
 import { LRUCache } from "../../io/caching/lruCache.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";

@@ -1,7 +1,7 @@
 /** Looks up an object's values from when its file was opened and from recent saves. They show what the user has changed. */
 
-import { memoize } from "../../../shared/fieldpath/collections.ts";
 import type { Value } from "../../../shared/fieldpath/value.ts";
+import { memoize } from "../../../shared/util/collections.ts";
 import { LRUCache } from "../../io/caching/lruCache.ts";
 import type { DocumentCache } from "./documentCache.ts";
 import type { ObjectSummary, OpenFile, YamlDocument } from "./openFile.ts";

@@ -4,7 +4,6 @@
  */
 
 import { isDeepStrictEqual } from "node:util";
-import { binarySearch } from "../../../shared/fieldpath/collections.ts";
 import type { Value } from "../../../shared/fieldpath/value.ts";
 import { copyText, findDocumentStarts } from "../../../shared/manifest/documents.ts";
 import type { ApplyDirectiveComments, ManifestDocument, ManifestObject, Range } from "../../../shared/manifest/model.ts";
@@ -14,6 +13,7 @@ import type { ConfiguredApplier } from "../../../shared/ownership/appliers/appli
 import type { ManifestLinks } from "../../../shared/ownership/references.ts";
 import type { RenderFacts } from "../../../shared/ownership/renderFacts.ts";
 import type { ManagerNameSettings, RuleSuppression, SeverityByRuleCode, Snapshot } from "../../../shared/ownership/snapshot.ts";
+import { binarySearch } from "../../../shared/util/collections.ts";
 import type { Derived, GraphInput, IncrementalGraph } from "../../io/caching/graph.ts";
 import type { ClusterTarget, ObjectKey } from "../../io/cluster/ports.ts";
 import type { DeployerObject, FileRole } from "../../io/files/public.ts";

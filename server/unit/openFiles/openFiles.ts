@@ -1,7 +1,7 @@
 /** Tracks the open files and each one's configuration: role, target cluster and applier. */
 
-import { groupBy } from "../../../shared/fieldpath/collections.ts";
 import { toManagerNameSettings } from "../../../shared/ownership/managers.ts";
+import { groupBy } from "../../../shared/util/collections.ts";
 import { hasSameElements, type IncrementalGraph, isSameJson } from "../../io/caching/graph.ts";
 import type { DeployerObject, FileRole, ResolvedProjectConfig, WorkspaceFiles } from "../../io/files/public.ts";
 import { getControllerKey, getSettingsObjectKeys, listNamesakeAncestors } from "../../repository/deployers/public.ts";

@@ -4,10 +4,10 @@
  * The kubectl equivalents are `--kubeconfig`, `--context`, `--namespace` and `--field-manager`.
  */
 
-import { getOrCompute, memoize } from "../../../shared/fieldpath/collections.ts";
 import type { ConfiguredApplier } from "../../../shared/ownership/appliers/applier.ts";
 import type { RuleSuppression, SeverityByRuleCode, SeverityOrOff } from "../../../shared/ownership/snapshot.ts";
 import type { Settings } from "../../../shared/settings.ts";
+import { getOrCompute, memoize } from "../../../shared/util/collections.ts";
 import type { IncrementalGraph } from "../../io/caching/graph.ts";
 import { LRUCache } from "../../io/caching/lruCache.ts";
 import type { ClusterTarget, ObjectKey } from "../../io/cluster/ports.ts";

@@ -1,11 +1,12 @@
 /** Reports an object that is applied while its predecessor still holds something exclusive, such as a node port. */
-import { getOrCompute, groupByEachKey } from "../../../shared/fieldpath/collections.ts";
+
 import { asMap, listAt, stringAt, type Value } from "../../../shared/fieldpath/value.ts";
 import { readObjectKey } from "../../../shared/manifest/objectKey.ts";
 import { type ExclusiveKey, listExclusiveKeys, rivalsByKind, takesOverAutoscaler } from "../../../shared/ownership/exclusiveKeys.ts";
 import { decodeLiveObject, getUpToDateLiveObject } from "../../../shared/ownership/snapshot.ts";
 import { composeKubectlCommand, formatResourceArgument, toAdvisedCommand } from "../../../shared/ownership/text/kubectlCommands.ts";
 import { formatObjectKey } from "../../../shared/ownership/words.ts";
+import { getOrCompute, groupByEachKey } from "../../../shared/util/collections.ts";
 import { predecessorCollision } from "../../checks/rules/public.ts";
 import type { ListableCustomResource, ObjectKey } from "../../io/cluster/ports.ts";
 import { type ApplySequence, type ApplyUnit, deployers, getObjectId, getToolProfile } from "../../repository/deployers/public.ts";

@@ -1,8 +1,8 @@
 /** Says which objects a set of findings loses. Every surface that names a loss asks here, so that they all name the same objects, once. */
 
-import { groupBy } from "../../../shared/fieldpath/collections.ts";
 import type { ObjectName } from "../../../shared/ownership/finding.ts";
 import { formatObjectKey } from "../../../shared/ownership/words.ts";
+import { groupBy } from "../../../shared/util/collections.ts";
 import { reinstallsRelease, removesObject } from "../../checks/rules/public.ts";
 import type { PlanFinding } from "../types/findings.ts";
 import type { Plan } from "../types/plan.ts";

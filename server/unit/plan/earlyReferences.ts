@@ -2,10 +2,10 @@
  * Reports a pod that needs an object which the same apply creates only after waiting for that pod, or deletes first.
  */
 
-import { groupByEachKey } from "../../../shared/fieldpath/collections.ts";
 import { stringAt } from "../../../shared/fieldpath/value.ts";
 import { listOffers } from "../../../shared/ownership/references.ts";
 import { getUpToDateLiveObject } from "../../../shared/ownership/snapshot.ts";
+import { groupByEachKey } from "../../../shared/util/collections.ts";
 import { brokenReference, consequenceByUser, describeTarget } from "../../checks/rules/public.ts";
 import type { ApplySequence } from "../../repository/deployers/public.ts";
 import type { LiveObjectStore } from "../liveState/liveStore.ts";

@@ -2,9 +2,10 @@
  * Merges the findings that share a cause, for display. The plans, the counts and the JSON report keep every finding.
  */
 
-import { groupBy } from "../../../shared/fieldpath/collections.ts";
 import { composeFindingHeadline, composeMessageWithCommand, rewordFinding } from "../../../shared/ownership/finding.ts";
-import { formatCount, formatList, formatObjectKey } from "../../../shared/ownership/words.ts";
+import { formatObjectKey } from "../../../shared/ownership/words.ts";
+import { groupBy } from "../../../shared/util/collections.ts";
+import { formatCount, formatList } from "../../../shared/util/text.ts";
 import { recreatesObject, reinstallsRelease, removesObject } from "../../checks/rules/public.ts";
 import type { ObjectFinding, PlanFinding } from "../types/findings.ts";
 import type { Plan } from "../types/plan.ts";

@@ -2,7 +2,9 @@
  * Describes the parts of a change that no plan action covers, such as a changed file that was not checked. While there
  * is one, no report or view says that nothing changes.
  */
-import { formatCount, formatList, formatObjectKey } from "../../../shared/ownership/words.ts";
+
+import { formatObjectKey } from "../../../shared/ownership/words.ts";
+import { formatCount, formatList } from "../../../shared/util/text.ts";
 import type { ChangedFile } from "../types/changedFiles.ts";
 import type { Plan, UnappliedChange } from "../types/plan.ts";
 

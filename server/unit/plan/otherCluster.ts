@@ -1,5 +1,5 @@
 /** Plans a unit that is for another cluster. Its objects stay in the plan and count as not checked, so that it is never an all-clear. */
-import { formatList } from "../../../shared/ownership/words.ts";
+import { formatList } from "../../../shared/util/text.ts";
 import { buildFails } from "../../checks/rules/public.ts";
 import { adviseOnOtherCluster, getToolProfile, type NotCheckedReason, type OtherCluster } from "../../repository/deployers/public.ts";
 import type { Plan, PlannedObject, PredictedUnit } from "../types/plan.ts";

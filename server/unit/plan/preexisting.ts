@@ -2,10 +2,11 @@
  * Marks the warnings and notes that the base of a change has too. Errors, data loss and findings about what the apply
  * changes always count as new.
  */
-import { groupBy } from "../../../shared/fieldpath/collections.ts";
+
 import { printPath } from "../../../shared/fieldpath/printPath.ts";
 import { rewordFinding } from "../../../shared/ownership/finding.ts";
 import { oldErrorNote } from "../../../shared/ownership/words.ts";
+import { groupBy } from "../../../shared/util/collections.ts";
 import { deployerOption, unusedFile } from "../../checks/rules/public.ts";
 import { type Revision, toWorkingTreePath } from "../../io/files/public.ts";
 import type { PlanFinding } from "../types/findings.ts";

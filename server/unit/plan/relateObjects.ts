@@ -3,7 +3,7 @@
  * checks across units.
  */
 
-import { groupBy } from "../../../shared/fieldpath/collections.ts";
+import { groupBy } from "../../../shared/util/collections.ts";
 import {
   type ApplySequence,
   createHelmSequence,

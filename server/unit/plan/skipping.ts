@@ -1,6 +1,5 @@
 /** Why a document, or an object in it, is not checked: one sentence each. */
 
-import { getOrCompute, memoize } from "../../../shared/fieldpath/collections.ts";
 import { stringAt, type Value } from "../../../shared/fieldpath/value.ts";
 import type { GapCause } from "../../../shared/manifest/gapCause.ts";
 import { isLockedByGitCrypt } from "../../../shared/manifest/gitCrypt.ts";
@@ -10,6 +9,7 @@ import { createLineIndex, type LineIndex } from "../../../shared/manifest/lineIn
 import { type ManifestDocument, type Range, shiftRange } from "../../../shared/manifest/model.ts";
 import { parsePathRules } from "../../../shared/manifest/pathRules.ts";
 import { nameContainsPlaceholder } from "../../../shared/manifest/placeholders.ts";
+import { getOrCompute, memoize } from "../../../shared/util/collections.ts";
 import type { FileRole } from "../../io/files/public.ts";
 import { getToolProfile } from "../../repository/deployers/public.ts";
 import { explainUncompared, isHook } from "../analysis/hooks.ts";

@@ -1,7 +1,7 @@
 /** Gives a plan access to its source files. The raw texts never leave this module: callers get only positions and redacted lines. */
 
-import { getOrCompute } from "../../../shared/fieldpath/collections.ts";
 import { createLineIndex, type LineIndex } from "../../../shared/manifest/lineIndex.ts";
+import { getOrCompute } from "../../../shared/util/collections.ts";
 import type { PlannedObject, SourceTexts } from "../types/plan.ts";
 import { redactForCodeFrames } from "./redactValues.ts";
 

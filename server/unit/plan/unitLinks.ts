@@ -4,7 +4,6 @@
  * target counts as unknown, which is not a gap.
  */
 
-import { groupBy } from "../../../shared/fieldpath/collections.ts";
 import type { Value } from "../../../shared/fieldpath/value.ts";
 import {
   hasLinks,
@@ -16,6 +15,7 @@ import {
   type Target,
 } from "../../../shared/ownership/references.ts";
 import { getUpToDateLiveObject, isSimulated, type LiveLookupResult } from "../../../shared/ownership/snapshot.ts";
+import { groupBy } from "../../../shared/util/collections.ts";
 import type { ClusterTarget, ObjectKey } from "../../io/cluster/ports.ts";
 import type { LiveObjectStore } from "../liveState/liveStore.ts";
 import type { LinkedReference, ObjectLinks, UnitLinks } from "../types/links.ts";

@@ -1,6 +1,6 @@
 /** The sentences that state a plan's result in the status bar, the lenses, the hovers and the preview. */
 
-import { formatCount, formatList } from "../../../shared/ownership/words.ts";
+import { formatCount, formatList } from "../../../shared/util/text.ts";
 import type { ApplyExtent, Plan, PlannedObject } from "../types/plan.ts";
 import { isCertainLoss } from "./dataLoss.ts";
 import { isDeferred, isUncertain } from "./fate.ts";

@@ -1,12 +1,12 @@
 /** Builds the ids and locations by which the editor's views refer to a plan's objects and findings. */
 import path from "node:path";
 import { pathToFileURL } from "node:url";
-import { createNameDeduplicator } from "../../../shared/fieldpath/collections.ts";
 import { printPath } from "../../../shared/fieldpath/printPath.ts";
 import type { Position } from "../../../shared/manifest/lineIndex.ts";
 import type { Range } from "../../../shared/manifest/model.ts";
 import type { Finding } from "../../../shared/ownership/finding.ts";
 import type { FileLocation } from "../../../shared/protocol/preview.ts";
+import { createNameDeduplicator } from "../../../shared/util/collections.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";
 import type { SourceLocation } from "../../repository/deployers/public.ts";
 import type { Plan } from "../types/plan.ts";

@@ -3,7 +3,7 @@
  * keeps its server-set fields fails the next apply.
  */
 import { type Range, rangesTouch } from "../../../shared/manifest/model.ts";
-import { formatCount } from "../../../shared/ownership/words.ts";
+import { formatCount } from "../../../shared/util/text.ts";
 import { exportFixLink, maxTitleLength, removeServerSetFields } from "../../checks/fixes/public.ts";
 import type { OpenFile } from "../openFiles/openFile.ts";
 import type { FileFinding, FileFix, ObjectFinding } from "../types/findings.ts";

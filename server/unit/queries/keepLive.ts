@@ -1,12 +1,14 @@
 /** `fix --keep-live` for one plain file or rendered unit: the edits, and what became of each live value. */
-import { groupBy } from "../../../shared/fieldpath/collections.ts";
+
 import type { FieldPath } from "../../../shared/fieldpath/pathElement.ts";
 import { listScalarTexts, stringAt } from "../../../shared/fieldpath/value.ts";
 import { applyEdits, computeSpanningEdit } from "../../../shared/manifest/applyEdits.ts";
 import { shiftEdits, type TextEdit } from "../../../shared/manifest/model.ts";
 import { findManualEdits } from "../../../shared/ownership/fields/manualEdits.ts";
 import { getUpToDateLiveObject, type Snapshot } from "../../../shared/ownership/snapshot.ts";
-import { formatList, formatObjectKey, formatOwnerNames, formatShortFieldPath, formatShortValue } from "../../../shared/ownership/words.ts";
+import { formatObjectKey, formatOwnerNames, formatShortFieldPath, formatShortValue } from "../../../shared/ownership/words.ts";
+import { groupBy } from "../../../shared/util/collections.ts";
+import { formatList } from "../../../shared/util/text.ts";
 import {
   buildLiveValueEdits,
   causesNewError,

@@ -1,7 +1,7 @@
 /** Formats a live object for the editor: either in full with its field managers, or as a manifest of one manager's fields. */
 import type { FieldPath } from "../../../shared/fieldpath/pathElement.ts";
 import type { LiveObjectResponse } from "../../../shared/messages.ts";
-import { toSanitizedLine } from "../../../shared/ownership/words.ts";
+import { toSanitizedLine } from "../../../shared/util/text.ts";
 import {
   extractManifestOfManager,
   type LiveObjectWithSchema,

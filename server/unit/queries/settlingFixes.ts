@@ -3,11 +3,11 @@
  * rendering the unit, which happens only when fixes are requested, and never for a hover or a diagnostic.
  */
 
-import { getOrCompute, memoize } from "../../../shared/fieldpath/collections.ts";
 import { printPath } from "../../../shared/fieldpath/printPath.ts";
 import { type Range, rangesTouch } from "../../../shared/manifest/model.ts";
 import { findUnsettledField, type UnsettledField } from "../../../shared/ownership/comparison/settling.ts";
 import type { Snapshot } from "../../../shared/ownership/snapshot.ts";
+import { getOrCompute, memoize } from "../../../shared/util/collections.ts";
 import { findDispute, listProposals } from "../../checks/resolutions/public.ts";
 import type { Rendering } from "../../repository/render/public.ts";
 import { listObjectFindings } from "../analysis/fileObjects.ts";

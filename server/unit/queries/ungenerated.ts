@@ -1,11 +1,12 @@
 /** Plans the deletion of the live objects that a generator, such as an ApplicationSet, owns and no longer generates. */
 
-import { getOrCompute } from "../../../shared/fieldpath/collections.ts";
 import { stringAt, type Value } from "../../../shared/fieldpath/value.ts";
 import { readObjectKey } from "../../../shared/manifest/objectKey.ts";
 import { getUpToDateLiveObject } from "../../../shared/ownership/snapshot.ts";
-import { formatList, formatObjectKey } from "../../../shared/ownership/words.ts";
+import { formatObjectKey } from "../../../shared/ownership/words.ts";
 import { getClusterLookupNamespace } from "../../../shared/ownership/writes/sentObject.ts";
+import { getOrCompute } from "../../../shared/util/collections.ts";
+import { formatList } from "../../../shared/util/text.ts";
 import type { ClusterTarget, ListFailure, ObjectKey, ObjectList } from "../../io/cluster/ports.ts";
 import { formatKindNamespaceName } from "../../io/files/public.ts";
 import {

@@ -3,7 +3,6 @@
  * Invariant: a result is shown only while the text, live object and applier are unchanged.
  */
 
-import { getOrCompute } from "../../../shared/fieldpath/collections.ts";
 import type { Value } from "../../../shared/fieldpath/value.ts";
 import { parseDocument } from "../../../shared/manifest/parseDocument.ts";
 import { containsPlaceholder } from "../../../shared/manifest/placeholders.ts";
@@ -11,13 +10,10 @@ import type { PlannedDryRun } from "../../../shared/messages.ts";
 import { maskSecret } from "../../../shared/ownership/secrets.ts";
 import type { DecidedApplier, DryRunOutcome, Snapshot } from "../../../shared/ownership/snapshot.ts";
 import { type DryRunVerification, verifyPrediction } from "../../../shared/ownership/verification.ts";
-import {
-  describeLiveSource,
-  describeUnknownApplier,
-  getObjectNameWithoutContext,
-  toSanitizedLine,
-} from "../../../shared/ownership/words.ts";
+import { describeLiveSource, describeUnknownApplier, getObjectNameWithoutContext } from "../../../shared/ownership/words.ts";
 import { getSentObject } from "../../../shared/ownership/writes/sentObject.ts";
+import { getOrCompute } from "../../../shared/util/collections.ts";
+import { toSanitizedLine } from "../../../shared/util/text.ts";
 import { describeDryRunVerification } from "../../checks/printers/public.ts";
 import { hasSameElements, isSameJson } from "../../io/caching/graph.ts";
 import { hashWithProcessKey } from "../../io/files/processDigest.ts";

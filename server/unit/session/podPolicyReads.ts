@@ -1,10 +1,10 @@
-import { getOrCompute, memoize } from "../../../shared/fieldpath/collections.ts";
 import { stringAt } from "../../../shared/fieldpath/value.ts";
 import { findTemplateKeys, getPodField } from "../../../shared/ownership/admission/model.ts";
 import { findWorkloadWithNewPods } from "../../../shared/ownership/admission/newPods.ts";
 import { listRaisedCharges } from "../../../shared/ownership/admission/objectQuotas.ts";
 import { dependsOnServerVersion, mayDependOnServerVersion } from "../../../shared/ownership/admission/podSecurity.ts";
 import { isSimulated } from "../../../shared/ownership/snapshot.ts";
+import { getOrCompute, memoize } from "../../../shared/util/collections.ts";
 import type { Cluster, ObjectList, ObjectReadResult } from "../../io/cluster/ports.ts";
 import type { FileAnalyzer } from "../analysis/analysis.ts";
 import { findPodNamespace } from "../analysis/podPolicies.ts";

@@ -1,9 +1,10 @@
 /** Decides which pods an apply starts, and which of their violations are worth reporting. */
-import { memoize } from "../../fieldpath/collections.ts";
+
 import { equalValues } from "../../fieldpath/compare.ts";
 import { printPath } from "../../fieldpath/printPath.ts";
 import { listAt, stringAt, type Value, valueAt } from "../../fieldpath/value.ts";
 import { hasPlaceholderAtOrBelow } from "../../manifest/placeholders.ts";
+import { memoize } from "../../util/collections.ts";
 import { predict } from "../predict.ts";
 import { getUpToDateLiveObject, isSimulated, type Snapshot } from "../snapshot.ts";
 import { getDecisiveSnapshot } from "../writes/decisiveWrite.ts";

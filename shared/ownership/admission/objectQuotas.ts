@@ -2,9 +2,10 @@
  * Finds the ResourceQuotas and LimitRanges that a claim or a Service cannot meet even in an empty namespace.
  * Counterparts in Go: the quota's evaluators of these two kinds, and the LimitRanger admission plugin.
  */
-import { memoize } from "../../fieldpath/collections.ts";
+
 import { listAt, stringAt, type Value, valueAt } from "../../fieldpath/value.ts";
 import { hasPlaceholderAtOrBelow } from "../../manifest/placeholders.ts";
+import { memoize } from "../../util/collections.ts";
 import { predictObjectAfterApply } from "../fields/droppedFields.ts";
 import { getUpToDateLiveObject, isSimulated, type Snapshot } from "../snapshot.ts";
 import { getPodField, getPolicyName, isChargedToQuota, type PodField, type PodViolation, selectPodFields } from "./model.ts";

@@ -4,7 +4,7 @@
  */
 import { toThousandths } from "../../apply/quantity.ts";
 import { isMap, listAt, stringAt, stringsAt, type Value, valueAt } from "../../fieldpath/value.ts";
-import { formatList } from "../words.ts";
+import { formatList } from "../../util/text.ts";
 import { getPodField, getPolicyName, listContainers, type PodField, type PodPolicies, type PodViolation } from "./model.ts";
 
 type Side = "requests" | "limits";

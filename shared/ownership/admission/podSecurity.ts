@@ -1,6 +1,7 @@
 /** The Pod Security Standards, as the label of a Namespace enforces them. Counterpart in Go: k8s.io/pod-security-admission/policy. */
 import { fromPlainJson, isMap, listAt, stringAt, type Value, valueAt } from "../../fieldpath/value.ts";
-import { formatList, formatShortValue } from "../words.ts";
+import { formatList } from "../../util/text.ts";
+import { formatShortValue } from "../words.ts";
 import { getPodField, listContainers, type PodField, type PodPolicies, type PodViolation, selectPodFields } from "./model.ts";
 
 export const enforceLabel = "pod-security.kubernetes.io/enforce";

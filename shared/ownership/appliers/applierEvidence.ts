@@ -1,7 +1,6 @@
 /** Measures how much of a manifest each managedFields entry, and the last-applied annotation, covers. */
 
 import type { ManagedFieldsEntry } from "../../apply/model.ts";
-import { groupBy } from "../../fieldpath/collections.ts";
 import { equalValues } from "../../fieldpath/compare.ts";
 import { type FieldPath, field, fieldPath } from "../../fieldpath/pathElement.ts";
 import {
@@ -22,6 +21,7 @@ import {
 } from "../../fieldpath/set.ts";
 import { isList, isMap, listAt, stringAt, type Value, valueAt } from "../../fieldpath/value.ts";
 import { valueAtPath } from "../../typed/atPath.ts";
+import { groupBy } from "../../util/collections.ts";
 import { isDeployerMetadata, isHelmTrackingLabel, isTrackingLabel } from "../deployers.ts";
 import { findConfiguredRole, isBackupTool, isPlatformManager, mayApplyManifests, writesWholeObjects } from "../managers.ts";
 import { kubectlClientSideManager, kubectlReplaceManager } from "../managerTable.ts";

@@ -4,14 +4,14 @@
  */
 
 import { kubectlManager } from "../../apply/lastApplied.ts";
-import { memoize } from "../../fieldpath/collections.ts";
 import { difference, type FieldSet, isEmpty, size } from "../../fieldpath/set.ts";
+import { memoize } from "../../util/collections.ts";
+import { formatCount } from "../../util/text.ts";
 import { isTrackingLabel } from "../deployers.ts";
 import { findKnownManager, forcesConflicts, getManagerDisplayName } from "../managers.ts";
 import { helmManager, kubectlClientSideManager } from "../managerTable.ts";
 import { ownsLastAppliedAnnotation } from "../owners.ts";
 import type { Applier, ApplyMethod, DecidedApplier, LiveObject, Snapshot } from "../snapshot.ts";
-import { formatCount } from "../words.ts";
 import {
   type ApplierCandidate,
   type ApplierEvidence,

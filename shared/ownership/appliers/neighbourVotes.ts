@@ -1,8 +1,8 @@
 /** Takes the applier of an object that has no evidence left from the nearest objects of its repository. */
 
-import { groupBy } from "../../fieldpath/collections.ts";
+import { groupBy } from "../../util/collections.ts";
+import { formatCount } from "../../util/text.ts";
 import type { Applier, DecidedApplier } from "../snapshot.ts";
-import { formatCount } from "../words.ts";
 import { clearMajorityShare } from "./folderVotes.ts";
 import { createDecidedApplier, maxPossibleAppliers } from "./inferApplier.ts";
 

@@ -4,13 +4,13 @@
  */
 
 import type { ManagedFieldsEntry } from "../../apply/model.ts";
-import { memoize } from "../../fieldpath/collections.ts";
 import { equalValues } from "../../fieldpath/compare.ts";
 import { type FieldPath, field, isAtOrBelow } from "../../fieldpath/pathElement.ts";
 import { printPath } from "../../fieldpath/printPath.ts";
 import { has } from "../../fieldpath/set.ts";
 import { isList, isMap, isTruthy, type Value } from "../../fieldpath/value.ts";
 import { typeAtPath, valueAtPath } from "../../typed/atPath.ts";
+import { memoize } from "../../util/collections.ts";
 import { findScalarNotationDifference } from "../compareValues.ts";
 import { findListsWithLostEdits, listIgnoredPaths } from "../fields/ignoredFields.ts";
 import { listContestedChanges } from "../fields/ownershipChanges.ts";

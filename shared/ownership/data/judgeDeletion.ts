@@ -7,7 +7,7 @@ import { getOwnProperty, isBuiltInKind } from "../../schema/bundled.ts";
 import { getApiGroup } from "../../schema/kindNames.ts";
 import type { SchemaType } from "../../schema/model.ts";
 import { getFieldType, resolveSchemaType } from "../../schema/resolve.ts";
-import { formatList, pluralize } from "../words.ts";
+import { formatList, pluralize } from "../../util/text.ts";
 import { isAuxiliaryKind, nameDataStore } from "./kindNames.ts";
 import type { DataEvidence, DataFate, DeletedClaim } from "./model.ts";
 import { findOperatorModel } from "./operators.ts";

@@ -4,7 +4,6 @@
  */
 
 import { lastAppliedPath } from "../../apply/lastApplied.ts";
-import { memoize } from "../../fieldpath/collections.ts";
 import { equalValues } from "../../fieldpath/compare.ts";
 import { type FieldPath, field, fieldPath, isAtOrBelow } from "../../fieldpath/pathElement.ts";
 import { printPath } from "../../fieldpath/printPath.ts";
@@ -13,6 +12,7 @@ import { isList, isMap, stringAt, type Value, valueAt } from "../../fieldpath/va
 import type { SchemaType } from "../../schema/model.ts";
 import { getFieldType, resolveSchemaType } from "../../schema/resolve.ts";
 import { compare } from "../../typed/compare.ts";
+import { memoize } from "../../util/collections.ts";
 import { findNotationDifferences, pairSentAndLiveItems } from "../compareValues.ts";
 import { predict } from "../predict.ts";
 import type { Snapshot } from "../snapshot.ts";

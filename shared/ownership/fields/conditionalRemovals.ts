@@ -1,5 +1,5 @@
-import { memoize } from "../../fieldpath/collections.ts";
 import { isAtOrBelow } from "../../fieldpath/pathElement.ts";
+import { memoize } from "../../util/collections.ts";
 import { getManifestCompleteness } from "../completeness.ts";
 import type { Snapshot } from "../snapshot.ts";
 import { findDroppedFields, type RemovedField } from "./droppedFields.ts";

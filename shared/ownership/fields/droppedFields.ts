@@ -6,7 +6,6 @@
  */
 
 import type { ManagedFieldsEntry } from "../../apply/model.ts";
-import { groupBy, memoize } from "../../fieldpath/collections.ts";
 import { equalValues } from "../../fieldpath/compare.ts";
 import { equalPaths, type FieldPath, field, isAtOrBelow } from "../../fieldpath/pathElement.ts";
 import { printPath } from "../../fieldpath/printPath.ts";
@@ -16,6 +15,8 @@ import { containsPlaceholder, hasPlaceholderAtOrBelow } from "../../manifest/pla
 import { hasSecretValues } from "../../manifest/writtenText.ts";
 import { resolveSchemaType } from "../../schema/resolve.ts";
 import { findExistingPathPrefix, listValueChildren, typeAtPath, valueAtPath } from "../../typed/atPath.ts";
+import { groupBy, memoize } from "../../util/collections.ts";
+import { pluralize } from "../../util/text.ts";
 import { findPreviouslySentFields, getManifestCompleteness, listOwnedPathsNotInManifest } from "../completeness.ts";
 import { isEntryAdoptedByApplier } from "../deployers.ts";
 import { writesWholeObjects } from "../managers.ts";
@@ -27,7 +28,7 @@ import { mergeStringDataIntoData } from "../secrets.ts";
 import type { LiveObject, Snapshot } from "../snapshot.ts";
 import { describeFieldGroup, formatFieldPaths } from "../text/groupByAncestor.ts";
 import { findValidationErrors, getValidationErrorPath, listIntendedPathsOfTypos } from "../validation/schemaProblems.ts";
-import { formatOwnerNames, formatShortFieldPath, formatShortValue, pluralize } from "../words.ts";
+import { formatOwnerNames, formatShortFieldPath, formatShortValue } from "../words.ts";
 import { compareLiveValueWithDefault, type FieldDefault, findServerDefault } from "../writes/defaults.ts";
 import { isRequiredField } from "../writes/withoutField.ts";
 

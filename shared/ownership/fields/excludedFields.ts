@@ -6,10 +6,10 @@
  */
 
 import type { ManagedFieldsEntry } from "../../apply/model.ts";
-import { memoize } from "../../fieldpath/collections.ts";
 import { type FieldPath, field } from "../../fieldpath/pathElement.ts";
 import { isMap, type ValueMap } from "../../fieldpath/value.ts";
 import { valueAtPath } from "../../typed/atPath.ts";
+import { memoize } from "../../util/collections.ts";
 import { listOwnersAtOrBelow } from "../owners.ts";
 import type { Snapshot } from "../snapshot.ts";
 import { exclusionRulesByStruct, type MutualExclusionRule } from "../validation/exclusions.ts";

@@ -1,7 +1,6 @@
 /** The fields of an existing object for which its deployer sends the live value instead of the manifest's; see `IgnoredFieldsPolicy`. */
 
 import { isListMergedByPatch } from "../../clientside/patching.ts";
-import { memoize } from "../../fieldpath/collections.ts";
 import { isSubsetOf } from "../../fieldpath/compare.ts";
 import { type FieldPath, isAtOrBelow, serializePathElement } from "../../fieldpath/pathElement.ts";
 import { printPath } from "../../fieldpath/printPath.ts";
@@ -9,6 +8,7 @@ import { childAt, type FieldSet, fieldSetFromPaths, hasMember, isEmpty, iterateP
 import { isList, isMap, type Value, valueAt } from "../../fieldpath/value.ts";
 import type { SchemaType } from "../../schema/model.ts";
 import { listValueChildren, type MapFieldOrListItem, valueAtPath } from "../../typed/atPath.ts";
+import { memoize } from "../../util/collections.ts";
 import type { IgnoredFieldsRule } from "../applyPolicy.ts";
 import type { FieldSelector } from "../fieldSelector.ts";
 import type { Snapshot } from "../snapshot.ts";

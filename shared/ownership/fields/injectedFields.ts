@@ -5,11 +5,11 @@
  */
 
 import type { ManagerIdentity } from "../../apply/model.ts";
-import { memoize } from "../../fieldpath/collections.ts";
 import { type FieldPath, field, fieldPath } from "../../fieldpath/pathElement.ts";
 import { printPath } from "../../fieldpath/printPath.ts";
 import { isMap, type Value, valueAt } from "../../fieldpath/value.ts";
 import { listValueChildren, typeAtPath } from "../../typed/atPath.ts";
+import { memoize } from "../../util/collections.ts";
 import { classifyManager } from "../roles.ts";
 import type { Snapshot } from "../snapshot.ts";
 

@@ -6,12 +6,12 @@
  */
 
 import type { ManagedFieldsEntry } from "../../apply/model.ts";
-import { memoize } from "../../fieldpath/collections.ts";
 import { endsInMergeKey, type FieldPath, field } from "../../fieldpath/pathElement.ts";
 import { printPath } from "../../fieldpath/printPath.ts";
 import { has, hasAtOrBelow, iteratePaths, leaves, recursiveDifference } from "../../fieldpath/set.ts";
 import { isCollection, isList, type Value } from "../../fieldpath/value.ts";
 import { findExistingPathPrefix, valueAtPath } from "../../typed/atPath.ts";
+import { memoize } from "../../util/collections.ts";
 import { isBookkeepingField, isDeployerMetadata, isEntryAdoptedByApplier, isMetadataAddedByManager } from "../deployers.ts";
 import { getForceConflictsOption, getManagerTool } from "../managers.ts";
 import { isApplyEntryOf, ownsLastAppliedAnnotation, readLastAppliedObject } from "../owners.ts";

@@ -3,7 +3,6 @@
  * Invariant: defaults are no edits, nor are values that are equivalent to the manifest's.
  */
 import type { ManagedFieldsEntry } from "../../apply/model.ts";
-import { memoize } from "../../fieldpath/collections.ts";
 import { equalValues } from "../../fieldpath/compare.ts";
 import type { FieldPath } from "../../fieldpath/pathElement.ts";
 import { printPath } from "../../fieldpath/printPath.ts";
@@ -11,6 +10,7 @@ import { iteratePaths, leaves } from "../../fieldpath/set.ts";
 import { isMap, type Value, valueAt } from "../../fieldpath/value.ts";
 import { mayResolveToLiveValue } from "../../manifest/placeholders.ts";
 import { valueAtPath } from "../../typed/atPath.ts";
+import { memoize } from "../../util/collections.ts";
 import { findNotationDifferences } from "../compareValues.ts";
 import { isBookkeepingField, isDeployerMetadata } from "../deployers.ts";
 import { getManagerRole } from "../roles.ts";

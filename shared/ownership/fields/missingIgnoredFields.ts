@@ -3,11 +3,11 @@
  * request with its live value, and cannot replace a missing field. Verified with Flux's library.
  */
 import { withoutManagedFields } from "../../apply/liveObject.ts";
-import { memoize } from "../../fieldpath/collections.ts";
 import { equalValues } from "../../fieldpath/compare.ts";
 import type { FieldPath } from "../../fieldpath/pathElement.ts";
 import type { Value } from "../../fieldpath/value.ts";
 import { valueAtPath } from "../../typed/atPath.ts";
+import { memoize } from "../../util/collections.ts";
 import { findAtomicAncestor } from "../owners.ts";
 import { predict } from "../predict.ts";
 import type { Snapshot } from "../snapshot.ts";

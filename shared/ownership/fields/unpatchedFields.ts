@@ -1,6 +1,5 @@
 /** Helm 3 patches a custom resource with the difference between two releases only, so it never corrects what others have changed. */
 
-import { memoize } from "../../fieldpath/collections.ts";
 import { isSatisfiedByLive } from "../../fieldpath/compare.ts";
 import { type FieldPath, pathsOverlap } from "../../fieldpath/pathElement.ts";
 import { iteratePaths } from "../../fieldpath/set.ts";
@@ -9,6 +8,7 @@ import { valueAt } from "../../fieldpath/value.ts";
 import { hasPlaceholderAtOrBelow } from "../../manifest/placeholders.ts";
 import { isBuiltInKind } from "../../schema/bundled.ts";
 import { valueAtPath } from "../../typed/atPath.ts";
+import { memoize } from "../../util/collections.ts";
 import { computeAppliedLeafFields } from "../owners.ts";
 import { predict } from "../predict.ts";
 import type { Snapshot } from "../snapshot.ts";

@@ -6,12 +6,12 @@
 
 import { kubectlManager } from "../../apply/lastApplied.ts";
 import type { ManagedFieldsEntry } from "../../apply/model.ts";
-import { getOrCompute, memoize } from "../../fieldpath/collections.ts";
 import { equalValues } from "../../fieldpath/compare.ts";
 import type { FieldPath } from "../../fieldpath/pathElement.ts";
 import { has, hasAtOrBelow } from "../../fieldpath/set.ts";
 import { isList, isMap, type Value, valueAt } from "../../fieldpath/value.ts";
 import { typeAtPath } from "../../typed/atPath.ts";
+import { getOrCompute, memoize } from "../../util/collections.ts";
 import { findIgnoredField } from "../fields/ignoredFields.ts";
 import {
   describeMergeStrategy,

@@ -1,13 +1,13 @@
 /** What managedFields say about the last apply of a manifest: when it was, and which versions of the manifest it cannot have sent. */
 
 import type { ManagedFieldsEntry } from "../../apply/model.ts";
-import { getOrCompute, memoize } from "../../fieldpath/collections.ts";
 import { equalValues } from "../../fieldpath/compare.ts";
 import type { FieldPath } from "../../fieldpath/pathElement.ts";
 import { has, iteratePaths, leaves } from "../../fieldpath/set.ts";
 import { hasChildren, isMap, stringAt, type Value } from "../../fieldpath/value.ts";
 import { hasPlaceholderAtOrBelow } from "../../manifest/placeholders.ts";
 import { typeAtPath, valueAtPath } from "../../typed/atPath.ts";
+import { getOrCompute, memoize } from "../../util/collections.ts";
 import { findFirstDifference, isGoZeroValue } from "../compareValues.ts";
 import { isDeployerMetadata } from "../deployers.ts";
 import { findIgnoredField } from "../fields/ignoredFields.ts";

@@ -1,12 +1,13 @@
 /** Describes how an apply changes a live value: both values, or for an atomic list or map the items or keys that differ. */
 
-import { memoize } from "../../fieldpath/collections.ts";
 import { equalValues, isSubsetOf } from "../../fieldpath/compare.ts";
 import type { FieldPath } from "../../fieldpath/pathElement.ts";
 import { isList, isMap, listScalars, type Value, type ValueList, type ValueMap } from "../../fieldpath/value.ts";
+import { memoize } from "../../util/collections.ts";
+import { formatList, pluralize } from "../../util/text.ts";
 import { findNotationDifferences, type NotationDifference } from "../compareValues.ts";
 import { composeFindingMessage, type FindingStatement } from "../finding.ts";
-import { formatList, formatShortFieldPath, formatShortValue, pluralize } from "../words.ts";
+import { formatShortFieldPath, formatShortValue } from "../words.ts";
 import { type DefaultsContext, withDefaults } from "../writes/defaults.ts";
 import { shortenDifferingValues } from "./differingText.ts";
 

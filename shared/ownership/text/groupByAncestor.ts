@@ -2,13 +2,15 @@
  * Groups fields that are missing from the manifest. A finding for such a field is shown at its nearest existing ancestor, and fields with
  * the same ancestor share one finding.
  */
-import { groupBy } from "../../fieldpath/collections.ts";
+
 import { equalPaths, type FieldPath } from "../../fieldpath/pathElement.ts";
 import { printPath } from "../../fieldpath/printPath.ts";
 import { isList, isMap, type Value } from "../../fieldpath/value.ts";
 import { findExistingPathPrefix } from "../../typed/atPath.ts";
+import { groupBy } from "../../util/collections.ts";
+import { formatCount, formatList } from "../../util/text.ts";
 import type { Snapshot } from "../snapshot.ts";
-import { formatCount, formatList, formatShortFieldPath, formatShortValue } from "../words.ts";
+import { formatShortFieldPath, formatShortValue } from "../words.ts";
 
 /** Groups fields missing from the manifest by their nearest existing ancestor, preserving order. */
 export function groupByExistingAncestor<T extends { readonly path: FieldPath }>(

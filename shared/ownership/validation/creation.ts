@@ -1,5 +1,5 @@
-import { memoize } from "../../fieldpath/collections.ts";
 import { printPath } from "../../fieldpath/printPath.ts";
+import { memoize } from "../../util/collections.ts";
 import type { Applier, Snapshot } from "../snapshot.ts";
 import { findInvalidFields } from "./invalidFields.ts";
 

@@ -6,7 +6,6 @@
  */
 
 import { normalizeAsServerStores } from "../../apply/asStored.ts";
-import { memoize } from "../../fieldpath/collections.ts";
 import { equalValues } from "../../fieldpath/compare.ts";
 import { type FieldPath, field, fieldPath, isAtOrBelow } from "../../fieldpath/pathElement.ts";
 import { printPath } from "../../fieldpath/printPath.ts";
@@ -21,6 +20,7 @@ import { getFieldType, resolveSchemaType } from "../../schema/resolve.ts";
 import { getChildType, typeAtPath, valueAtPath } from "../../typed/atPath.ts";
 import { compare } from "../../typed/compare.ts";
 import { groupItemsByPathElement } from "../../typed/listItem.ts";
+import { memoize } from "../../util/collections.ts";
 import { findFirstDifference, isGoZeroValue, pairSentAndLiveItems, type ValueDifference } from "../compareValues.ts";
 import { findDroppedFields, isPartialManifest, predictObjectAfterApply } from "../fields/droppedFields.ts";
 import { withIgnoredFieldsFromLive } from "../fields/ignoredFields.ts";

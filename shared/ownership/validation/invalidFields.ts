@@ -1,7 +1,6 @@
 import { normalizeAsServerStores } from "../../apply/asStored.ts";
 import { formatInvalidObjectError } from "../../apply/refusals.ts";
 import { withoutNulls } from "../../clientside/jsonMerge.ts";
-import { groupBy, memoize } from "../../fieldpath/collections.ts";
 import { type FieldPath, pathsOverlap } from "../../fieldpath/pathElement.ts";
 import { printPath } from "../../fieldpath/printPath.ts";
 import { isList, isMap, type Value, type ValueMap } from "../../fieldpath/value.ts";
@@ -11,6 +10,7 @@ import { isBuiltInKind } from "../../schema/bundled.ts";
 import type { SchemaType } from "../../schema/model.ts";
 import { getFieldType, resolveSchemaType } from "../../schema/resolve.ts";
 import { valueAtPath } from "../../typed/atPath.ts";
+import { groupBy, memoize } from "../../util/collections.ts";
 import { isPartialManifest, predictObjectAfterApply } from "../fields/droppedFields.ts";
 import { dropRefusedFields, listRefusedPaths, predict, widenMergeKeyToListItem } from "../predict.ts";
 import type { Snapshot } from "../snapshot.ts";

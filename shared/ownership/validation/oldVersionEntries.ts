@@ -5,7 +5,6 @@
  */
 import { withoutManagedFields } from "../../apply/liveObject.ts";
 import type { ManagedFieldsEntry } from "../../apply/model.ts";
-import { memoize } from "../../fieldpath/collections.ts";
 import type { FieldPath } from "../../fieldpath/pathElement.ts";
 import { printPath } from "../../fieldpath/printPath.ts";
 import { isMap, stringAt, type Value, type ValueMap } from "../../fieldpath/value.ts";
@@ -13,6 +12,7 @@ import { readCrdKinds } from "../../schema/fromCrd.ts";
 import { getApiGroup } from "../../schema/kindNames.ts";
 import type { SchemaType } from "../../schema/model.ts";
 import { listValidationErrors } from "../../typed/validate.ts";
+import { memoize } from "../../util/collections.ts";
 import type { Snapshot } from "../snapshot.ts";
 import { isServerSideOrUnknownApplier } from "./schemaProblems.ts";
 

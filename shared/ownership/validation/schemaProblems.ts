@@ -6,7 +6,6 @@
 
 import { findUnparsableValues } from "../../apply/goValues.ts";
 import { withoutNulls } from "../../clientside/jsonMerge.ts";
-import { memoize } from "../../fieldpath/collections.ts";
 import { type FieldPath, field } from "../../fieldpath/pathElement.ts";
 import { isMap, type Value, valueAt } from "../../fieldpath/value.ts";
 import { findMetadataTypeError } from "../../manifest/kubectlValues.ts";
@@ -16,6 +15,7 @@ import type { SchemaType } from "../../schema/model.ts";
 import { resolveSchemaType } from "../../schema/resolve.ts";
 import { typeAtPath, valueAtPath } from "../../typed/atPath.ts";
 import { listValidationErrors, type ValidationError, type ValidationProblem } from "../../typed/validate.ts";
+import { memoize } from "../../util/collections.ts";
 import type { Finding } from "../finding.ts";
 import type { Snapshot } from "../snapshot.ts";
 import { findMostSimilarName } from "../text/nearestName.ts";

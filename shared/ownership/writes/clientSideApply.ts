@@ -17,7 +17,6 @@ import { parseLastApplied, refuseOversizedAnnotations, withLastApplied } from ".
 import type { PatchResult } from "../../clientside/patching.ts";
 import { applyStrategicPatch } from "../../clientside/strategicApply.ts";
 import { createStrategicPatch } from "../../clientside/strategicDiff.ts";
-import { memoize } from "../../fieldpath/collections.ts";
 import { equalValues } from "../../fieldpath/compare.ts";
 import { difference, emptySet, fieldSetFromPaths, iteratePaths, leaves, union } from "../../fieldpath/set.ts";
 import { asMap, isList, isMap, mapValues, type Value, type ValueMap, withEntry } from "../../fieldpath/value.ts";
@@ -25,6 +24,7 @@ import { readReleaseAnnotations } from "../../manifest/helmMetadata.ts";
 import { isBuiltInKind } from "../../schema/bundled.ts";
 import { extractItems, removeItems } from "../../typed/remove.ts";
 import { computeFieldSet } from "../../typed/toFieldSet.ts";
+import { memoize } from "../../util/collections.ts";
 import { getTrackingLabelManager, isMetadataAddedByManager } from "../deployers.ts";
 import { copyFieldsFromLive, listIgnoredPaths } from "../fields/ignoredFields.ts";
 import { findKnownManager, getManagerDisplayName } from "../managers.ts";

@@ -2,9 +2,10 @@
  * Finds the request that decides an apply's result, where the deployer sends more than one. Flux dry-runs an object before it adopts
  * kubectl's fields, and under `force` it answers a refusal by deleting the object and creating it again.
  */
-import { memoize } from "../../fieldpath/collections.ts";
+
 import type { FieldPath } from "../../fieldpath/pathElement.ts";
 import { hasPlaceholderAtOrBelow } from "../../manifest/placeholders.ts";
+import { memoize } from "../../util/collections.ts";
 import { isEntryAdoptedByApplier } from "../deployers.ts";
 import { findExclusiveFieldPairs } from "../fields/excludedFields.ts";
 import { predict } from "../predict.ts";

@@ -4,7 +4,6 @@
  * Invariant: "none" or a value is returned only if it was observed or declared. Everything else is "unknown".
  */
 
-import { memoize } from "../../fieldpath/collections.ts";
 import { equalValues } from "../../fieldpath/compare.ts";
 import { printJson } from "../../fieldpath/json.ts";
 import type { FieldPath } from "../../fieldpath/pathElement.ts";
@@ -25,6 +24,7 @@ import { getGoSerializationRules } from "../../schema/goFields.ts";
 import type { SchemaType } from "../../schema/model.ts";
 import { getFieldType, getListItemType, resolveSchemaType } from "../../schema/resolve.ts";
 import { typeAtPath, valueAtPath } from "../../typed/atPath.ts";
+import { memoize } from "../../util/collections.ts";
 import type { Snapshot } from "../snapshot.ts";
 
 /** The server's default for an absent field; "unknown" if it cannot be predicted. */

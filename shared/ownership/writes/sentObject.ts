@@ -8,7 +8,6 @@ import { normalizeAsGoClientSends } from "../../apply/asStored.ts";
 import { lastAppliedAnnotation } from "../../apply/lastApplied.ts";
 import type { ManagedFieldsEntry } from "../../apply/model.ts";
 import { stripMeta } from "../../apply/stripMeta.ts";
-import { memoize } from "../../fieldpath/collections.ts";
 import { equalValues } from "../../fieldpath/compare.ts";
 import { type FieldPath, field, fieldPath } from "../../fieldpath/pathElement.ts";
 import { childAt, difference, fieldSetFromPaths, hasAtOrBelow, isEmpty, iteratePaths, leaves } from "../../fieldpath/set.ts";
@@ -19,6 +18,7 @@ import { listValueChildren, typeAtPath, valueAtPath } from "../../typed/atPath.t
 import { mergeValidatedValues } from "../../typed/merge.ts";
 import { extractItems } from "../../typed/remove.ts";
 import { computeFieldSet } from "../../typed/toFieldSet.ts";
+import { memoize } from "../../util/collections.ts";
 import type { ApplyPolicy } from "../applyPolicy.ts";
 import { isEntryAdoptedByApplier, isMetadataAddedByManager } from "../deployers.ts";
 import { removeFieldsAt, withIgnoredFieldsFromLive } from "../fields/ignoredFields.ts";

@@ -5,7 +5,6 @@
  * live values unchanged.
  */
 
-import { memoize } from "../../../../shared/fieldpath/collections.ts";
 import { equalValues } from "../../../../shared/fieldpath/compare.ts";
 import type { FieldPath } from "../../../../shared/fieldpath/pathElement.ts";
 import { printPath } from "../../../../shared/fieldpath/printPath.ts";
@@ -19,10 +18,12 @@ import { hasManagerTrait } from "../../../../shared/ownership/managers.ts";
 import { classifyManager, getManagerRole } from "../../../../shared/ownership/roles.ts";
 import { getUpToDateLiveObject, type Snapshot } from "../../../../shared/ownership/snapshot.ts";
 import { lastAppliedPinsResourceVersion } from "../../../../shared/ownership/validation/stateRefusals.ts";
-import { formatList, formatOwnerNames, formatShortFieldPath, formatShortValue } from "../../../../shared/ownership/words.ts";
+import { formatOwnerNames, formatShortFieldPath, formatShortValue } from "../../../../shared/ownership/words.ts";
 import { findDefaultOfLiveField, withDefaults } from "../../../../shared/ownership/writes/defaults.ts";
 import { isRequiredField } from "../../../../shared/ownership/writes/withoutField.ts";
 import { listValueChildren, type MapFieldOrListItem, typeAtPath, valueAtPath } from "../../../../shared/typed/atPath.ts";
+import { memoize } from "../../../../shared/util/collections.ts";
+import { formatList } from "../../../../shared/util/text.ts";
 import { selectAdvisedIntents } from "../../resolutions/advice.ts";
 import { findDisputeOfField } from "../../resolutions/dispute.ts";
 import { buildLastAppliedRemoval } from "../../rules/advice/lastApplied.ts";

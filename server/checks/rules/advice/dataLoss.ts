@@ -8,7 +8,7 @@ import { isDataLoss, judgeDeletion, listClaimTemplateNames } from "../../../../s
 import type { DataEvidence, DataFate } from "../../../../shared/ownership/data/model.ts";
 import { getManagerDisplayName } from "../../../../shared/ownership/managers.ts";
 import { getUpToDateLiveObject, type Snapshot } from "../../../../shared/ownership/snapshot.ts";
-import { formatList } from "../../../../shared/ownership/words.ts";
+import { formatList } from "../../../../shared/util/text.ts";
 import { listFilledSecretKeys } from "./secrets.ts";
 
 /**

@@ -2,12 +2,12 @@
 
 import { encodeManagedFields, serializeManagerIdentity } from "../../../../shared/apply/managedFields.ts";
 import type { ManagedFieldsEntry } from "../../../../shared/apply/model.ts";
-import { groupBy } from "../../../../shared/fieldpath/collections.ts";
 import { union } from "../../../../shared/fieldpath/set.ts";
 import { listAt, type Value, valueAt } from "../../../../shared/fieldpath/value.ts";
 import type { AdvisedCommand } from "../../../../shared/ownership/finding.ts";
 import type { Snapshot } from "../../../../shared/ownership/snapshot.ts";
 import { buildPatchCommand, createPatchOperation, toKubectlObjectTarget } from "../../../../shared/ownership/text/kubectlCommands.ts";
+import { groupBy } from "../../../../shared/util/collections.ts";
 
 /**
  * The patch guards itself with a `test` of each entry that it touches. Testing `resourceVersion` instead would fail

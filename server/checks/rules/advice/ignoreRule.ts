@@ -12,7 +12,8 @@ import { findListIgnoredForManager, type ListIgnoredForManager } from "../../../
 import { hasOwnChange, isEditedByUser } from "../../../../shared/ownership/mergeBase.ts";
 import { findContestedField } from "../../../../shared/ownership/predict.ts";
 import type { Snapshot } from "../../../../shared/ownership/snapshot.ts";
-import { formatList, formatOwnerNames, formatShortFieldPath } from "../../../../shared/ownership/words.ts";
+import { formatOwnerNames, formatShortFieldPath } from "../../../../shared/ownership/words.ts";
+import { formatList } from "../../../../shared/util/text.ts";
 
 export function hasPendingEdit(snapshot: Snapshot, path: FieldPath): boolean {
   const conflict = findContestedField(snapshot, path)?.conflict;

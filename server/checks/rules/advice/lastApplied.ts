@@ -6,7 +6,6 @@
  */
 
 import { lastAppliedAnnotation } from "../../../../shared/apply/lastApplied.ts";
-import { memoize } from "../../../../shared/fieldpath/collections.ts";
 import { printJson } from "../../../../shared/fieldpath/json.ts";
 import { type FieldPath, field, fieldPath } from "../../../../shared/fieldpath/pathElement.ts";
 import { printPath } from "../../../../shared/fieldpath/printPath.ts";
@@ -24,6 +23,7 @@ import type { Snapshot } from "../../../../shared/ownership/snapshot.ts";
 import { createMergeKeyTests, createPatchOperation } from "../../../../shared/ownership/text/kubectlCommands.ts";
 import { lastAppliedPinsResourceVersion } from "../../../../shared/ownership/validation/stateRefusals.ts";
 import { findExistingPathPrefix, valueAtPath } from "../../../../shared/typed/atPath.ts";
+import { memoize } from "../../../../shared/util/collections.ts";
 import { buildKubectlPipeline } from "./tool.ts";
 
 /** What `buildLastAppliedRemoval` does, for use in advice. */

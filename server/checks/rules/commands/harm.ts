@@ -4,7 +4,6 @@
  * user's severities and suppressions hide no harm.
  */
 
-import { getOrCompute, memoize } from "../../../../shared/fieldpath/collections.ts";
 import { printPath } from "../../../../shared/fieldpath/printPath.ts";
 import { asMap, stringAt, stringsAt, type Value, valueAt } from "../../../../shared/fieldpath/value.ts";
 import type { CommandEffect, LiveObjectEffect } from "../../../../shared/ownership/commandEffect.ts";
@@ -13,8 +12,9 @@ import { predictObjectAfterApply } from "../../../../shared/ownership/fields/dro
 import { predict } from "../../../../shared/ownership/predict.ts";
 import { mergeStringDataIntoData } from "../../../../shared/ownership/secrets.ts";
 import { type DecidedApplier, getUpToDateLiveObject, type Snapshot } from "../../../../shared/ownership/snapshot.ts";
-import { formatList } from "../../../../shared/ownership/words.ts";
 import { getDecisiveSnapshot } from "../../../../shared/ownership/writes/decisiveWrite.ts";
+import { getOrCompute, memoize } from "../../../../shared/util/collections.ts";
+import { formatList } from "../../../../shared/util/text.ts";
 import { describeDataLostByDeletion, getDataEvidence, readReplicas } from "../advice/dataLoss.ts";
 import type { RuleFinding } from "../rule.ts";
 import { rules } from "../rules.ts";

@@ -1,6 +1,6 @@
 import { formatFieldPaths } from "../../../../shared/ownership/text/groupByAncestor.ts";
 import { listRegeneratedFields } from "../../../../shared/ownership/unknownInputs.ts";
-import { pluralize } from "../../../../shared/ownership/words.ts";
+import { pluralize } from "../../../../shared/util/text.ts";
 import type { Rule } from "../rule.ts";
 
 /**

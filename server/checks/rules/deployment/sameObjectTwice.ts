@@ -9,7 +9,8 @@ import { convertMaskedStringData } from "../../../../shared/ownership/secrets.ts
 import type { Snapshot } from "../../../../shared/ownership/snapshot.ts";
 import { formatFieldPaths } from "../../../../shared/ownership/text/groupByAncestor.ts";
 import { findImmutableFieldChanges } from "../../../../shared/ownership/validation/immutable.ts";
-import { formatShortFieldPath, pluralize } from "../../../../shared/ownership/words.ts";
+import { formatShortFieldPath } from "../../../../shared/ownership/words.ts";
+import { pluralize } from "../../../../shared/util/text.ts";
 import type { Rule } from "../rule.ts";
 
 /**

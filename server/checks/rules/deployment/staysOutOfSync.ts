@@ -13,8 +13,9 @@ import { describeHelmOrArgoHook } from "../../../../shared/ownership/deployers.t
 import { adviseFieldRemoval, type FindingStatement } from "../../../../shared/ownership/finding.ts";
 import type { Snapshot } from "../../../../shared/ownership/snapshot.ts";
 import { shortenDifferingValues } from "../../../../shared/ownership/text/differingText.ts";
-import { formatList, formatOwnerNames, formatShortFieldPath, formatShortValue, pluralize } from "../../../../shared/ownership/words.ts";
+import { formatOwnerNames, formatShortFieldPath, formatShortValue } from "../../../../shared/ownership/words.ts";
 import { valueAtPath } from "../../../../shared/typed/atPath.ts";
+import { formatList, pluralize } from "../../../../shared/util/text.ts";
 import { isSecretData } from "../advice/secrets.ts";
 import type { Rule } from "../rule.ts";
 

@@ -1,6 +1,6 @@
 import { fieldPath } from "../../../../shared/fieldpath/pathElement.ts";
 import { findMergeableAtomicLists, isCrd, listCrdVersions } from "../../../../shared/ownership/crdMerging.ts";
-import { formatList } from "../../../../shared/ownership/words.ts";
+import { formatList } from "../../../../shared/util/text.ts";
 import type { Rule } from "../rule.ts";
 
 /**

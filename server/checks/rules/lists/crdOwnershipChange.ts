@@ -12,7 +12,7 @@ import {
 import type { Advice, FindingStatement } from "../../../../shared/ownership/finding.ts";
 import { getUpToDateLiveObject, type Snapshot } from "../../../../shared/ownership/snapshot.ts";
 import { findRemovedStoredVersions } from "../../../../shared/ownership/validation/stateRefusals.ts";
-import { formatList, pluralize } from "../../../../shared/ownership/words.ts";
+import { formatList, pluralize } from "../../../../shared/util/text.ts";
 import { buildKubectlPipeline } from "../advice/tool.ts";
 import type { Rule, RuleFinding } from "../rule.ts";
 

@@ -6,10 +6,11 @@ import {
   isServerSideOrUnknownApplier,
   qualifyBySchema,
 } from "../../../../shared/ownership/validation/schemaProblems.ts";
-import { formatList, formatShortFieldPath, getServerSideFailureVerdict } from "../../../../shared/ownership/words.ts";
+import { formatShortFieldPath, getServerSideFailureVerdict } from "../../../../shared/ownership/words.ts";
 import { resolveSchemaType } from "../../../../shared/schema/resolve.ts";
 import { typeAtPath, valueAtPath } from "../../../../shared/typed/atPath.ts";
 import type { ValidationError } from "../../../../shared/typed/validate.ts";
+import { formatList } from "../../../../shared/util/text.ts";
 import type { Rule } from "../rule.ts";
 
 /**

@@ -1,6 +1,7 @@
 import { hasPlaceholderAtOrBelow } from "../../../../shared/manifest/placeholders.ts";
 import { findIncompleteMergeKeys } from "../../../../shared/ownership/fields/partialKeys.ts";
-import { formatList, formatShortFieldPath } from "../../../../shared/ownership/words.ts";
+import { formatShortFieldPath } from "../../../../shared/ownership/words.ts";
+import { formatList } from "../../../../shared/util/text.ts";
 import type { Rule } from "../rule.ts";
 
 /**

@@ -1,4 +1,3 @@
-import { groupBy } from "../../../../shared/fieldpath/collections.ts";
 import { equalValues } from "../../../../shared/fieldpath/compare.ts";
 import type { FieldPath } from "../../../../shared/fieldpath/pathElement.ts";
 import { printPath } from "../../../../shared/fieldpath/printPath.ts";
@@ -8,6 +7,7 @@ import { hasPlaceholderAtOrBelow } from "../../../../shared/manifest/placeholder
 import { isApplyEntryOf } from "../../../../shared/ownership/owners.ts";
 import { formatOwnerNames, formatShortFieldPath } from "../../../../shared/ownership/words.ts";
 import { valueAtPath } from "../../../../shared/typed/atPath.ts";
+import { groupBy } from "../../../../shared/util/collections.ts";
 import type { Rule } from "../rule.ts";
 
 /**

@@ -5,7 +5,8 @@ import { type FieldConflict, listOverwrittenFields } from "../../../../shared/ow
 import { areAllAutomaticWriters, isManualEdit } from "../../../../shared/ownership/roles.ts";
 import type { Snapshot } from "../../../../shared/ownership/snapshot.ts";
 import { describeItemsOrKeys } from "../../../../shared/ownership/text/changeText.ts";
-import { formatOwnerNames, formatShortFieldPath, pluralize } from "../../../../shared/ownership/words.ts";
+import { formatOwnerNames, formatShortFieldPath } from "../../../../shared/ownership/words.ts";
+import { pluralize } from "../../../../shared/util/text.ts";
 import { locateConflict } from "../ownership/applyConflict.ts";
 import type { Rule } from "../rule.ts";
 

@@ -20,12 +20,12 @@ import {
   listLiveOnlyFields,
 } from "../../../../shared/ownership/text/changeText.ts";
 import {
-  formatList,
   formatOwnerNames,
   formatShortFieldPath,
   formatShortValue,
   getServerSideFailureVerdict,
 } from "../../../../shared/ownership/words.ts";
+import { formatList } from "../../../../shared/util/text.ts";
 import { describeForceDamage } from "../advice/force.ts";
 import { isRetirable } from "../retirement/planRetirement.ts";
 import type { Rule, RuleFinding } from "../rule.ts";

@@ -1,4 +1,3 @@
-import { groupBy } from "../../../../shared/fieldpath/collections.ts";
 import { equalValues } from "../../../../shared/fieldpath/compare.ts";
 import { isAtOrBelow } from "../../../../shared/fieldpath/pathElement.ts";
 import { findDroppedFields } from "../../../../shared/ownership/fields/droppedFields.ts";
@@ -10,8 +9,10 @@ import { hasOnlyOwnChanges } from "../../../../shared/ownership/mergeBase.ts";
 import type { Snapshot } from "../../../../shared/ownership/snapshot.ts";
 import { describeValueChange } from "../../../../shared/ownership/text/changeText.ts";
 import { describeFieldGroup, type NonEmptyArray } from "../../../../shared/ownership/text/groupByAncestor.ts";
-import { formatOwnerNames, formatShortFieldPath, pluralize } from "../../../../shared/ownership/words.ts";
+import { formatOwnerNames, formatShortFieldPath } from "../../../../shared/ownership/words.ts";
 import { valueAtPath } from "../../../../shared/typed/atPath.ts";
+import { groupBy } from "../../../../shared/util/collections.ts";
+import { pluralize } from "../../../../shared/util/text.ts";
 import { describeStaying, locateMissingFields, selectUnsuppressed } from "../missingFields.ts";
 import { describeDeletedSecretKeys } from "../removals/lostSecretKeys.ts";
 import { describeRemovalHarm } from "../retirement/protectedFields.ts";

@@ -17,10 +17,11 @@ import {
   groupByExistingAncestor,
   type NonEmptyArray,
 } from "../../../../shared/ownership/text/groupByAncestor.ts";
-import { formatOwnerNames, formatShortFieldPath, formatShortValue, pluralize } from "../../../../shared/ownership/words.ts";
+import { formatOwnerNames, formatShortFieldPath, formatShortValue } from "../../../../shared/ownership/words.ts";
 import { getListItemType, resolveSchemaType } from "../../../../shared/schema/resolve.ts";
 import { listValueChildren, typeAtPath, valueAtPath } from "../../../../shared/typed/atPath.ts";
 import { computeFieldSet } from "../../../../shared/typed/toFieldSet.ts";
+import { pluralize } from "../../../../shared/util/text.ts";
 import type { Rule, RuleFinding } from "../rule.ts";
 import { conjugateSetForManagers } from "./applyConflict.ts";
 

@@ -3,7 +3,8 @@ import { getManagerDisplayName } from "../../../../shared/ownership/managers.ts"
 import { isSelfConflict } from "../../../../shared/ownership/owners.ts";
 import type { FieldConflict } from "../../../../shared/ownership/predict.ts";
 import type { Snapshot } from "../../../../shared/ownership/snapshot.ts";
-import { formatCount, formatShortFieldPath, getServerSideFailureVerdict } from "../../../../shared/ownership/words.ts";
+import { formatShortFieldPath, getServerSideFailureVerdict } from "../../../../shared/ownership/words.ts";
+import { formatCount } from "../../../../shared/util/text.ts";
 import { describeForceDamage } from "../advice/force.ts";
 import type { Rule } from "../rule.ts";
 import { locateConflict } from "./applyConflict.ts";

@@ -1,5 +1,6 @@
 import { fieldPath } from "../../../../shared/fieldpath/pathElement.ts";
-import { describeLikelyApplier, formatList } from "../../../../shared/ownership/words.ts";
+import { describeLikelyApplier } from "../../../../shared/ownership/words.ts";
+import { formatList } from "../../../../shared/util/text.ts";
 import type { Rule } from "../rule.ts";
 
 /**

@@ -1,4 +1,3 @@
-import { groupBy } from "../../../../shared/fieldpath/collections.ts";
 import { isAtOrBelow, pathsOverlap } from "../../../../shared/fieldpath/pathElement.ts";
 import { findDroppedFields } from "../../../../shared/ownership/fields/droppedFields.ts";
 import { findExclusiveFieldPairs } from "../../../../shared/ownership/fields/excludedFields.ts";
@@ -7,6 +6,7 @@ import { getForceConflictsOption, getManagerDisplayName, getManagerTool } from "
 import { ownsLastAppliedAnnotation } from "../../../../shared/ownership/owners.ts";
 import type { Snapshot } from "../../../../shared/ownership/snapshot.ts";
 import { describeFieldGroup, type NonEmptyArray } from "../../../../shared/ownership/text/groupByAncestor.ts";
+import { groupBy } from "../../../../shared/util/collections.ts";
 import { describeStaying, locateMissingFields, selectUnsuppressed } from "../missingFields.ts";
 import { planRetirement, type Retirement } from "../retirement/planRetirement.ts";
 import { nameFormerDeployer } from "../retirement/retirementText.ts";

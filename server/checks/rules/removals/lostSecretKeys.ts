@@ -13,7 +13,8 @@ import { predict } from "../../../../shared/ownership/predict.ts";
 import { mergeStringDataIntoData } from "../../../../shared/ownership/secrets.ts";
 import { getUpToDateLiveObject, type Snapshot } from "../../../../shared/ownership/snapshot.ts";
 import { findUnknownInputAffecting } from "../../../../shared/ownership/unknownInputs.ts";
-import { formatList, formatOwnerNames, pluralize } from "../../../../shared/ownership/words.ts";
+import { formatOwnerNames } from "../../../../shared/ownership/words.ts";
+import { formatList, pluralize } from "../../../../shared/util/text.ts";
 import { buildLastAppliedRemoval, lastAppliedRemovalInstruction } from "../advice/lastApplied.ts";
 import {
   type FilledSecretKey,

@@ -1,7 +1,8 @@
 import { fieldPath } from "../../../../shared/fieldpath/pathElement.ts";
 import { toUnreadObject } from "../../../../shared/ownership/data/judgeDeletion.ts";
 import { getUpToDateLiveObject } from "../../../../shared/ownership/snapshot.ts";
-import { formatList, formatObjectKey } from "../../../../shared/ownership/words.ts";
+import { formatObjectKey } from "../../../../shared/ownership/words.ts";
+import { formatList } from "../../../../shared/util/text.ts";
 import { describeDataLostByDeletion } from "../advice/dataLoss.ts";
 import type { Rule } from "../rule.ts";
 

@@ -1,5 +1,4 @@
 import type { ManagedFieldsEntry } from "../../../../shared/apply/model.ts";
-import { groupBy } from "../../../../shared/fieldpath/collections.ts";
 import { fieldPath, isAtOrBelow } from "../../../../shared/fieldpath/pathElement.ts";
 import { stringAt } from "../../../../shared/fieldpath/value.ts";
 import { isEntryAdoptedByApplier } from "../../../../shared/ownership/deployers.ts";
@@ -10,7 +9,9 @@ import { isEntryOfApplier, listOwnersAtOrBelow } from "../../../../shared/owners
 import type { Snapshot } from "../../../../shared/ownership/snapshot.ts";
 import { formatFieldPaths, groupByExistingAncestor, type NonEmptyArray } from "../../../../shared/ownership/text/groupByAncestor.ts";
 import { mayKeepEstimatedRemovals } from "../../../../shared/ownership/unreadRelease.ts";
-import { formatList, formatOwnerNames, formatShortValue, pluralize } from "../../../../shared/ownership/words.ts";
+import { formatOwnerNames, formatShortValue } from "../../../../shared/ownership/words.ts";
+import { groupBy } from "../../../../shared/util/collections.ts";
+import { formatList, pluralize } from "../../../../shared/util/text.ts";
 import { adviseAddingField, isFromChart } from "../advice/charts.ts";
 import { buildLastAppliedRemoval, buildOverdueRemoval, isLeftToOwner, lastAppliedRemovalInstruction } from "../advice/lastApplied.ts";
 import type { Rule, RuleFinding } from "../rule.ts";

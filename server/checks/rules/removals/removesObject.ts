@@ -7,7 +7,8 @@ import type { DataFate } from "../../../../shared/ownership/data/model.ts";
 import type { AdvisedCommand, Finding, FindingStatement } from "../../../../shared/ownership/finding.ts";
 import { decodeLiveObject, type LiveSource } from "../../../../shared/ownership/snapshot.ts";
 import { composeKubectlCommand, formatResourceArgument, toAdvisedCommand } from "../../../../shared/ownership/text/kubectlCommands.ts";
-import { formatList, formatObjectKey, pluralize } from "../../../../shared/ownership/words.ts";
+import { formatObjectKey } from "../../../../shared/ownership/words.ts";
+import { formatList, pluralize } from "../../../../shared/util/text.ts";
 import { type AbandonedClaims, describeDataFate, findAbandonedClaims, withFilledSecretKeys } from "../advice/dataLoss.ts";
 import type { Rule } from "../rule.ts";
 

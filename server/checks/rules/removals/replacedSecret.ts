@@ -16,7 +16,8 @@ import { getManagerTool } from "../../../../shared/ownership/managers.ts";
 import { externalSecretManagerPrefix } from "../../../../shared/ownership/managerTable.ts";
 import { mergeStringDataIntoData } from "../../../../shared/ownership/secrets.ts";
 import { getUpToDateLiveObject, type Snapshot } from "../../../../shared/ownership/snapshot.ts";
-import { formatList, formatOwnerNames, pluralize } from "../../../../shared/ownership/words.ts";
+import { formatOwnerNames } from "../../../../shared/ownership/words.ts";
+import { formatList, pluralize } from "../../../../shared/util/text.ts";
 import { isEmptySecretValue, listFilledSecretKeys } from "../advice/secrets.ts";
 import type { RuleFinding } from "../rule.ts";
 

@@ -7,7 +7,6 @@
 import { lastAppliedPath } from "../../../../shared/apply/lastApplied.ts";
 import { serializeManagerIdentity } from "../../../../shared/apply/managedFields.ts";
 import type { ManagedFieldsEntry } from "../../../../shared/apply/model.ts";
-import { getOrCompute, memoize } from "../../../../shared/fieldpath/collections.ts";
 import { equalPaths, type FieldPath, field, isAtOrBelow, pathsOverlap } from "../../../../shared/fieldpath/pathElement.ts";
 import { printPath } from "../../../../shared/fieldpath/printPath.ts";
 import {
@@ -38,6 +37,7 @@ import { mergeStringDataIntoData } from "../../../../shared/ownership/secrets.ts
 import { type DecidedApplier, isSimulated, type LiveObject, type Snapshot } from "../../../../shared/ownership/snapshot.ts";
 import { type KubectlObjectTarget, toKubectlObjectTarget } from "../../../../shared/ownership/text/kubectlCommands.ts";
 import { valueAtPath } from "../../../../shared/typed/atPath.ts";
+import { getOrCompute, memoize } from "../../../../shared/util/collections.ts";
 import type { Consequence } from "../../resolutions/consequences.ts";
 import { describeForceDamage } from "../advice/force.ts";
 import { isSecretData } from "../advice/secrets.ts";

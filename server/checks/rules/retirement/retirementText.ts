@@ -1,7 +1,6 @@
 /** Words a retirement: as the advice and command of a finding, and as the preview that the editor and `migrate --retire` show. */
 
 import type { ManagedFieldsEntry } from "../../../../shared/apply/model.ts";
-import { groupBy, memoize } from "../../../../shared/fieldpath/collections.ts";
 import { isBookkeepingField, isDeployerMetadata } from "../../../../shared/ownership/deployers.ts";
 import { describeRemovals, type RemovedField } from "../../../../shared/ownership/fields/droppedFields.ts";
 import type { Advice, AdvisedCommand } from "../../../../shared/ownership/finding.ts";
@@ -10,7 +9,8 @@ import { getManagerRole } from "../../../../shared/ownership/roles.ts";
 import type { RetirableUnit, Snapshot } from "../../../../shared/ownership/snapshot.ts";
 import { formatFieldPaths } from "../../../../shared/ownership/text/groupByAncestor.ts";
 import { buildPatchCommand, composeCommandLine } from "../../../../shared/ownership/text/kubectlCommands.ts";
-import { capitalize, formatCount, formatList, pluralize, truncate } from "../../../../shared/ownership/words.ts";
+import { groupBy, memoize } from "../../../../shared/util/collections.ts";
+import { capitalize, formatCount, formatList, pluralize, truncate } from "../../../../shared/util/text.ts";
 import type { Consequence } from "../../resolutions/consequences.ts";
 import type { Retirement, RetirementStep } from "./planRetirement.ts";
 

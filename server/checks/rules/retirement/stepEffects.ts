@@ -1,5 +1,5 @@
 /** Works out what a patch and the apply after it do to an object, from the whole difference that each makes. */
-import { memoize } from "../../../../shared/fieldpath/collections.ts";
+
 import type { FieldPath } from "../../../../shared/fieldpath/pathElement.ts";
 import { printPath } from "../../../../shared/fieldpath/printPath.ts";
 import { hasAtOrBelow } from "../../../../shared/fieldpath/set.ts";
@@ -14,6 +14,7 @@ import { getUpToDateLiveObject, type Snapshot } from "../../../../shared/ownersh
 import { findDefaultOfLiveField } from "../../../../shared/ownership/writes/defaults.ts";
 import { predictSettledObject, predictStateAfter } from "../../../../shared/ownership/writes/stateAfter.ts";
 import { valueAtPath } from "../../../../shared/typed/atPath.ts";
+import { memoize } from "../../../../shared/util/collections.ts";
 import { type Consequence, listConsequences } from "../../resolutions/consequences.ts";
 
 export interface StepEffects {

@@ -3,7 +3,6 @@
  * the apply adds the file's beside it.
  */
 
-import { memoize } from "../../../../shared/fieldpath/collections.ts";
 import { equalValues } from "../../../../shared/fieldpath/compare.ts";
 import { equalPaths, type FieldPath, isAtOrBelow } from "../../../../shared/fieldpath/pathElement.ts";
 import { asMap, stringAt, type Value, valueAt } from "../../../../shared/fieldpath/value.ts";
@@ -21,9 +20,11 @@ import {
   toKubectlObjectTarget,
 } from "../../../../shared/ownership/text/kubectlCommands.ts";
 import { findInvalidFields } from "../../../../shared/ownership/validation/invalidFields.ts";
-import { formatList, formatOwnerNames, formatShortFieldPath, formatShortValue } from "../../../../shared/ownership/words.ts";
+import { formatOwnerNames, formatShortFieldPath, formatShortValue } from "../../../../shared/ownership/words.ts";
 import { getDecisiveSnapshot } from "../../../../shared/ownership/writes/decisiveWrite.ts";
 import { valueAtPath } from "../../../../shared/typed/atPath.ts";
+import { memoize } from "../../../../shared/util/collections.ts";
+import { formatList } from "../../../../shared/util/text.ts";
 import { simulateCommand } from "../commands/simulateCommand.ts";
 import type { RuleFinding } from "../rule.ts";
 

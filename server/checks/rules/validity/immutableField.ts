@@ -7,7 +7,8 @@ import { isSimulated, type Snapshot } from "../../../../shared/ownership/snapsho
 import { compareCollections, describeValueChange, formatLiveAndFileValues } from "../../../../shared/ownership/text/changeText.ts";
 import { findImmutableFieldChanges, type ImmutableFieldChange } from "../../../../shared/ownership/validation/immutable.ts";
 import { getSchemaErrorCertainty } from "../../../../shared/ownership/validation/schemaProblems.ts";
-import { formatCount, formatShortFieldPath, formatShortValue } from "../../../../shared/ownership/words.ts";
+import { formatShortFieldPath, formatShortValue } from "../../../../shared/ownership/words.ts";
+import { formatCount } from "../../../../shared/util/text.ts";
 import { describeDataLostByRecreation } from "../advice/dataLoss.ts";
 import { adviseOnImmutableChange, findNewSelectorLabel } from "../advice/immutable.ts";
 import type { Rule, RuleFinding } from "../rule.ts";

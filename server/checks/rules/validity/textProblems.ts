@@ -1,10 +1,10 @@
 /** Rules about the YAML text itself. They do not depend on the live object. */
 
-import { groupBy, memoize } from "../../../../shared/fieldpath/collections.ts";
 import { fieldPath } from "../../../../shared/fieldpath/pathElement.ts";
 import { fieldPathAtOffset } from "../../../../shared/manifest/locate.ts";
 import type { ManifestDocument, ManifestProblem } from "../../../../shared/manifest/model.ts";
 import type { Snapshot } from "../../../../shared/ownership/snapshot.ts";
+import { groupBy, memoize } from "../../../../shared/util/collections.ts";
 import type { Rule, RuleFinding } from "../rule.ts";
 
 /**

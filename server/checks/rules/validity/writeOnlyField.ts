@@ -4,7 +4,7 @@ import { isMap, valueAt } from "../../../../shared/fieldpath/value.ts";
 import { hasPlaceholderAtOrBelow } from "../../../../shared/manifest/placeholders.ts";
 import { isPartialManifest } from "../../../../shared/ownership/fields/droppedFields.ts";
 import { isApplyEntryOf } from "../../../../shared/ownership/owners.ts";
-import { formatList, pluralize } from "../../../../shared/ownership/words.ts";
+import { formatList, pluralize } from "../../../../shared/util/text.ts";
 import type { Rule } from "../rule.ts";
 
 /**

@@ -1,5 +1,5 @@
 /** Selects what the plan of the user's changes says about one file. */
-import { memoize } from "../../../../shared/fieldpath/collections.ts";
+import { memoize } from "../../../../shared/util/collections.ts";
 import { isForOtherCluster, isUnitFailure, listFindings, losesData } from "../../../unit/plan/public.ts";
 import type { Plan, PlanFinding } from "../../../unit/types/public.ts";
 import type { Changes } from "../../background/model.ts";

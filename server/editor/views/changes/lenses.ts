@@ -1,7 +1,7 @@
 /** The lenses of a file that the user's changes affect: one for each YAML document, with the verdict of all that follows from it. */
 
-import { binarySearch, groupBy } from "../../../../shared/fieldpath/collections.ts";
 import { findDocumentStarts } from "../../../../shared/manifest/documents.ts";
+import { binarySearch, groupBy } from "../../../../shared/util/collections.ts";
 import type { SourceLocation } from "../../../repository/deployers/public.ts";
 import {
   appendVerdict,

@@ -1,10 +1,10 @@
 /** The quick fixes of a loss of data: first the undo of its cause, then the edit that keeps the data. */
 
 import { basename } from "node:path";
-import { groupBy } from "../../../../shared/fieldpath/collections.ts";
 import { computeSpanningEdit } from "../../../../shared/manifest/applyEdits.ts";
 import { createLineIndex } from "../../../../shared/manifest/lineIndex.ts";
 import { type Range, rangesTouch } from "../../../../shared/manifest/model.ts";
+import { groupBy } from "../../../../shared/util/collections.ts";
 import { findRestatedLosses, listOccurrences, losesData } from "../../../unit/plan/public.ts";
 import type {
   FileChanges,

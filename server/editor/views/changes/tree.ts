@@ -1,10 +1,11 @@
 /** The Changes view: data loss and failures, then what each unit deletes, replaces, updates and creates. Each fact has one row. */
 
 import path from "node:path";
-import { groupBy } from "../../../../shared/fieldpath/collections.ts";
 import { composeFindingHeadline, composeShortHeadline } from "../../../../shared/ownership/finding.ts";
-import { formatCount, formatList, formatShortFieldPath, toSanitizedLine } from "../../../../shared/ownership/words.ts";
+import { formatShortFieldPath } from "../../../../shared/ownership/words.ts";
 import type { ChangesTree, OwnershipTreeNode } from "../../../../shared/protocol/units.ts";
+import { groupBy } from "../../../../shared/util/collections.ts";
+import { formatCount, formatList, toSanitizedLine } from "../../../../shared/util/text.ts";
 import { applyConflict, removesObject } from "../../../checks/rules/public.ts";
 import { getToolProfile } from "../../../repository/deployers/public.ts";
 import {

@@ -5,9 +5,9 @@
  * Counterpart in Go: client-go discovery, RESTMapper.
  */
 
-import { groupBy } from "../../../../shared/fieldpath/collections.ts";
 import { listAt, stringAt, stringsAt, type Value, valueAt } from "../../../../shared/fieldpath/value.ts";
 import { getApiGroup, isNameOfKind } from "../../../../shared/schema/kindNames.ts";
+import { groupBy } from "../../../../shared/util/collections.ts";
 import { isGroupVersion, isValidPathSegment, toGroupVersionPath } from "../apiPaths.ts";
 import type { ApiServerConnection } from "../connection.ts";
 import type { UnsuccessfulAnswer } from "../model.ts";

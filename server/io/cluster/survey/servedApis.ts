@@ -2,9 +2,10 @@
  * Discovers every kind of a cluster, with or without aggregated discovery.
  * Invariant: an API version that does not answer is named, so that its kinds are never taken for absent.
  */
-import { groupBy } from "../../../../shared/fieldpath/collections.ts";
+
 import { listAt, stringAt, stringsAt, type Value, valueAt } from "../../../../shared/fieldpath/value.ts";
 import { getGroupKind } from "../../../../shared/schema/kindNames.ts";
+import { groupBy } from "../../../../shared/util/collections.ts";
 import { isGroupVersion } from "../apiPaths.ts";
 import type { ApiServerConnection } from "../connection.ts";
 import { describeSecretFailure, type ValueOrErrorMessage } from "../model.ts";

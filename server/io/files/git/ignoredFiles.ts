@@ -1,6 +1,6 @@
 /** Asks Git which files it ignores, once for each repository and submodule in which a file is looked up. A tracked file is never ignored. */
 import path from "node:path";
-import { getOrCompute } from "../../../../shared/fieldpath/collections.ts";
+import { getOrCompute } from "../../../../shared/util/collections.ts";
 import { listFolderAndAncestors, toSlashes } from "../findFiles.ts";
 import { type Mount, toMountPath } from "../mounts.ts";
 import { findStats, listPossiblePaths, readRegularFile } from "../regularFile.ts";

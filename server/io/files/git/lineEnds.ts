@@ -1,6 +1,6 @@
 /** Asks Git which files have CRLF only in the working tree, because of `core.autocrlf` or an attribute. It asks once for each folder. */
 import path from "node:path";
-import { getOrCompute } from "../../../../shared/fieldpath/collections.ts";
+import { getOrCompute } from "../../../../shared/util/collections.ts";
 import { findWorkingTree } from "../mounts.ts";
 import { findLocalGit, type GitOptions } from "./git.ts";
 

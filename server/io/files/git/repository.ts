@@ -3,7 +3,7 @@
  */
 
 import path from "node:path";
-import { getOrCompute } from "../../../../shared/fieldpath/collections.ts";
+import { getOrCompute } from "../../../../shared/util/collections.ts";
 import { isWithin, listFolderAndAncestors, toSlashes } from "../findFiles.ts";
 import type { Repository } from "../index/declarations.ts";
 import { findReadRefusal } from "../readPolicy.ts";

@@ -5,9 +5,9 @@
 import { createHash } from "node:crypto";
 import { lstat, readlink } from "node:fs/promises";
 import path from "node:path";
-import { groupBy } from "../../../../shared/fieldpath/collections.ts";
 import { isLockedByGitCrypt } from "../../../../shared/manifest/gitCrypt.ts";
 import { isLfsPointer } from "../../../../shared/manifest/gitLfs.ts";
+import { groupBy } from "../../../../shared/util/collections.ts";
 import { toSlashes } from "../findFiles.ts";
 import { addMount, findWorkingTree, type Mount, type MountEntry } from "../mounts.ts";
 import { readRegularFile, resolveRealPath, withDiskTimeout } from "../regularFile.ts";

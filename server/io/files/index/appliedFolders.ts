@@ -1,6 +1,6 @@
 /** Finds the folders through which a file is applied: a folder with a kustomization, or a folder or chart that a deployer applies. */
 import path from "node:path";
-import { getOrCompute } from "../../../../shared/fieldpath/collections.ts";
+import { getOrCompute } from "../../../../shared/util/collections.ts";
 import { listFolderAndAncestors } from "../findFiles.ts";
 import type { ApplyDeclaration, DeclaredSource } from "./declarations.ts";
 import type { GitOpsObject } from "./gitOps.ts";

@@ -6,7 +6,6 @@
  * Invariant: results don't depend on directory order.
  */
 
-import { getOrCompute } from "../../../../shared/fieldpath/collections.ts";
 import { equalValues } from "../../../../shared/fieldpath/compare.ts";
 import {
   isList,
@@ -21,6 +20,7 @@ import {
 import { copyText, splitDocuments } from "../../../../shared/manifest/documents.ts";
 import { readDocumentsAsKubectl } from "../../../../shared/manifest/kubectlValues.ts";
 import { type CustomKind, readCrdKindNames, readCrdKinds } from "../../../../shared/schema/fromCrd.ts";
+import { getOrCompute } from "../../../../shared/util/collections.ts";
 import { LRUCache } from "../../caching/lruCache.ts";
 import { getDisplayName } from "../findFiles.ts";
 import { createParsedFileCache, type GetUnsavedText } from "../parsedFiles.ts";

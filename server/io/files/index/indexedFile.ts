@@ -1,10 +1,10 @@
 /** Extracts the data that the repository index stores for one file. */
 import path from "node:path";
-import { createNameDeduplicator } from "../../../../shared/fieldpath/collections.ts";
 import { stringAt, type Value } from "../../../../shared/fieldpath/value.ts";
 import { copyText, splitDocuments } from "../../../../shared/manifest/documents.ts";
 import { readDocumentsAsKubectl } from "../../../../shared/manifest/kubectlValues.ts";
 import type { Range } from "../../../../shared/manifest/model.ts";
+import { createNameDeduplicator } from "../../../../shared/util/collections.ts";
 import { LRUCache } from "../../caching/lruCache.ts";
 import { findWorkingTree } from "../mounts.ts";
 import type { ApplyDeclarationReader, DeployerSetting } from "./declarations.ts";

@@ -2,7 +2,7 @@
  * Tells a base from an overlay that others include, such as a `prod` that `staging` copies into another namespace. The kustomizations alone
  * cannot settle that, so this only picks the candidates, and keeps plain bases from being rendered at all.
  */
-import { collectReachable } from "../../../../shared/fieldpath/collections.ts";
+import { collectReachable } from "../../../../shared/util/collections.ts";
 
 export interface KustomizationSummary {
   readonly modifiesResources: boolean;

@@ -5,9 +5,9 @@
  */
 
 import path from "node:path";
-import { collectReachable, getOrCompute, groupBy } from "../../../../shared/fieldpath/collections.ts";
 import { isBlank, isMap, listAt, stringAt, type Value, valueAt } from "../../../../shared/fieldpath/value.ts";
 import { readDocumentsAsKubectl } from "../../../../shared/manifest/kubectlValues.ts";
+import { collectReachable, getOrCompute, groupBy } from "../../../../shared/util/collections.ts";
 import { LRUCache } from "../../caching/lruCache.ts";
 import { findMatchingFiles, isWithin, listFolderAndAncestors } from "../findFiles.ts";
 import { createParsedFileCache, type GetUnsavedText } from "../parsedFiles.ts";

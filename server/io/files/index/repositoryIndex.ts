@@ -4,8 +4,8 @@
  */
 
 import path from "node:path";
-import { createNameDeduplicator, getOrCompute, groupByEachKey, memoize } from "../../../../shared/fieldpath/collections.ts";
 import { stringAt, type Value } from "../../../../shared/fieldpath/value.ts";
+import { createNameDeduplicator, getOrCompute, groupByEachKey, memoize } from "../../../../shared/util/collections.ts";
 import { countLevelsToCommonFolder, findMatchingFiles, isWithin, listFolderAndAncestors } from "../findFiles.ts";
 import { createIgnoreLookup } from "../git/ignoredFiles.ts";
 import { createRepositoryFinder } from "../git/repository.ts";

@@ -3,9 +3,9 @@
  * applied with kubectl, so nothing is said of it.
  */
 import path from "node:path";
-import { groupByEachKey, memoize } from "../../../../shared/fieldpath/collections.ts";
 import { stringAt } from "../../../../shared/fieldpath/value.ts";
 import type { UndeployedFile } from "../../../../shared/manifest/model.ts";
+import { groupByEachKey, memoize } from "../../../../shared/util/collections.ts";
 import { getDisplayName, isWithin, listFolderAndAncestors, toSlashes } from "../findFiles.ts";
 import type { ApplyDeclaration } from "./declarations.ts";
 import type { RepositoryIndex } from "./repositoryIndex.ts";

@@ -4,7 +4,7 @@
  */
 import os from "node:os";
 import path from "node:path";
-import { getOrCompute } from "../../../../shared/fieldpath/collections.ts";
+import { getOrCompute } from "../../../../shared/util/collections.ts";
 import { LRUCache } from "../../caching/lruCache.ts";
 import { findProgramOutsideRoots, removeWorkspaceFromPath } from "./findProgram.ts";
 import { resolveShim } from "./versionManagers.ts";

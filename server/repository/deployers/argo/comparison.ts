@@ -1,12 +1,12 @@
 /** How Argo CD decides whether an object is Synced. Counterpart in Go: its `CompareAppState`. */
 
-import { memoize } from "../../../../shared/fieldpath/collections.ts";
 import { equalValues } from "../../../../shared/fieldpath/compare.ts";
 import { isMap, listAt, stringAt, stringsAt, type Value, type ValueList, valueAt } from "../../../../shared/fieldpath/value.ts";
 import type { ComparisonPolicy } from "../../../../shared/ownership/comparison/model.ts";
 import type { FieldSelector } from "../../../../shared/ownership/fieldSelector.ts";
 import { argoManager } from "../../../../shared/ownership/managerTable.ts";
 import { findBundledType } from "../../../../shared/schema/bundled.ts";
+import { memoize } from "../../../../shared/util/collections.ts";
 import { type ApplyRequest, type DeployerConfig, describeController, identifyObject, toControllerObject } from "../deployer.ts";
 import { readApplicationAnnotation } from "./annotations.ts";
 import { listIgnoreRuleSets } from "./ignoreDifferences.ts";

@@ -1,6 +1,7 @@
 /** The cluster-wide settings in the ConfigMap argocd-cm that concern an apply. */
-import { memoize } from "../../../../shared/fieldpath/collections.ts";
+
 import { asMap, isList, isMap, listAt, stringsAt, type Value, valueAt } from "../../../../shared/fieldpath/value.ts";
+import { memoize } from "../../../../shared/util/collections.ts";
 import { type ApplyRequest, identifyObject } from "../deployer.ts";
 import { matchesArgoGlob } from "../globs.ts";
 import { parseFirstYamlValue } from "../locatedFields.ts";

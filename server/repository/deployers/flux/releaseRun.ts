@@ -2,7 +2,8 @@
 
 import { stringAt, type Value, valueAt } from "../../../../shared/fieldpath/value.ts";
 import { toUnreadObject } from "../../../../shared/ownership/data/judgeDeletion.ts";
-import { formatList, formatObjectKey } from "../../../../shared/ownership/words.ts";
+import { formatObjectKey } from "../../../../shared/ownership/words.ts";
+import { formatList } from "../../../../shared/util/text.ts";
 import { deferredApply, describeDataLostByDeletion, reinstallsRelease } from "../../../checks/rules/public.ts";
 import { type DeployerConfig, startsNothing, type UnitDecision, type UnitRun } from "../deployer.ts";
 import { type ApplyStep, isCertainFailure, isChange, type StepFinding, stopByFailure, type UnitSteps } from "../unitRun.ts";

@@ -1,7 +1,7 @@
 /** The files that source-controller leaves out of its artifact. Counterpart in Go: Flux's pkg/sourceignore. */
 import path from "node:path";
-import { getOrCompute } from "../../../../shared/fieldpath/collections.ts";
 import type { Glob } from "../../../../shared/manifest/glob.ts";
+import { getOrCompute } from "../../../../shared/util/collections.ts";
 import { listFolderAndAncestors, toSlashes } from "../../../io/files/public.ts";
 import type { LocatedValue } from "../../render/locatedValues.ts";
 import { throwRenderErrorAt } from "../../render/refusals.ts";

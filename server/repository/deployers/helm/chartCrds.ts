@@ -1,7 +1,6 @@
 /** Reports the files of a chart's `crds/` folders that an upgrade skips although they changed, or on which a first install conflicts. */
 
 import path from "node:path";
-import { memoize } from "../../../../shared/fieldpath/collections.ts";
 import { isSatisfiedByLive } from "../../../../shared/fieldpath/compare.ts";
 import { isMap, listAt, type ValueMap, valueAt } from "../../../../shared/fieldpath/value.ts";
 import { readReleaseAnnotations } from "../../../../shared/manifest/helmMetadata.ts";
@@ -10,7 +9,9 @@ import type { AdvisedCommand } from "../../../../shared/ownership/finding.ts";
 import { findKnownManager, getManagerDisplayName } from "../../../../shared/ownership/managers.ts";
 import { getUpToDateLiveObject, type LiveObject } from "../../../../shared/ownership/snapshot.ts";
 import { composeCommandLine, composeKubectlCommand, toAdvisedCommand } from "../../../../shared/ownership/text/kubectlCommands.ts";
-import { formatList, formatShortFieldPath, pluralize } from "../../../../shared/ownership/words.ts";
+import { formatShortFieldPath } from "../../../../shared/ownership/words.ts";
+import { memoize } from "../../../../shared/util/collections.ts";
+import { formatList, pluralize } from "../../../../shared/util/text.ts";
 import { applyConflict, skippedCrds as skippedCrdsRule } from "../../../checks/rules/public.ts";
 import type { Release } from "../../render/helm/release.ts";
 import type { PreflightRequest, SkippedCrd } from "../preflight.ts";

@@ -3,7 +3,7 @@
 import type { CommandEffect } from "../../../../shared/ownership/commandEffect.ts";
 import type { AdvisedCommand } from "../../../../shared/ownership/finding.ts";
 import { composeCommandLine, getCommandContext } from "../../../../shared/ownership/text/kubectlCommands.ts";
-import { formatList, pluralize } from "../../../../shared/ownership/words.ts";
+import { formatList, pluralize } from "../../../../shared/util/text.ts";
 import { dropsValues, releaseBlocked, releaseTooLarge, removedApi } from "../../../checks/rules/public.ts";
 import type { PreflightRequest } from "../preflight.ts";
 import type { UnitRuleFinding } from "../unitRuleFinding.ts";

@@ -1,6 +1,7 @@
 /** Makes `helm template` answer `.Capabilities` as the target cluster would. */
-import { memoize } from "../../../../shared/fieldpath/collections.ts";
+
 import { bundledKubernetesVersion, findBundledKind } from "../../../../shared/schema/bundled.ts";
+import { memoize } from "../../../../shared/util/collections.ts";
 import type { HelmCapabilities } from "../../../io/cluster/ports.ts";
 import type { RenderContext } from "../renderer.ts";
 import { type ChartFile, getChartFileText } from "./chartFiles.ts";

@@ -1,8 +1,8 @@
 /** Assembles a chart with its dependencies in memory, as `helm dependency build` would on disk. The user's folder is never written to. */
 
 import path from "node:path";
-import { getOrCompute } from "../../../../shared/fieldpath/collections.ts";
-import { formatList } from "../../../../shared/ownership/words.ts";
+import { getOrCompute } from "../../../../shared/util/collections.ts";
+import { formatList } from "../../../../shared/util/text.ts";
 import type { LRUCache } from "../../../io/caching/lruCache.ts";
 import { isVersionInRange, isVersionRange, type RemoteSource } from "../../../io/remoteSources/public.ts";
 import { RenderError, type RenderProblem } from "../model.ts";

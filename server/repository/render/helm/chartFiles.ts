@@ -4,7 +4,7 @@
  */
 
 import path from "node:path";
-import { memoize } from "../../../../shared/fieldpath/collections.ts";
+import { memoize } from "../../../../shared/util/collections.ts";
 import { createSemaphore } from "../../../io/async/public.ts";
 import {
   type DirectoryEntry,

@@ -3,7 +3,7 @@
 import { stringAt } from "../../../../shared/fieldpath/value.ts";
 import { splitDocuments } from "../../../../shared/manifest/documents.ts";
 import { hookAnnotation, readHookEvents } from "../../../../shared/manifest/helmMetadata.ts";
-import { formatList } from "../../../../shared/ownership/words.ts";
+import { formatList } from "../../../../shared/util/text.ts";
 import type { Release } from "./release.ts";
 import { type HelmObject, parseHelmOutput } from "./yaml.ts";
 

@@ -1,6 +1,6 @@
 /** Finds a `fail` or `required` that depends on an unanswered `lookup`. The real upgrade may stop there, although the chart renders here. */
 
-import { collectReachable } from "../../../../shared/fieldpath/collections.ts";
+import { collectReachable } from "../../../../shared/util/collections.ts";
 import { findTemplate } from "./chart.ts";
 import type { HelmInputs, HelmRunner, TemplateEdits } from "./model.ts";
 import type { ObjectWithUnknownInputs } from "./probe.ts";

@@ -2,11 +2,12 @@
  * Runs Helm a second time to find the fields that the real apply may render differently. Random values differ between the two runs, and in
  * the second run each template line that depends on an unknown input gets a marker comment.
  */
-import { memoize } from "../../../../shared/fieldpath/collections.ts";
+
 import { equalValues } from "../../../../shared/fieldpath/compare.ts";
 import { appendToPointer } from "../../../../shared/fieldpath/jsonPointer.ts";
 import { isList, isMap, stringAt, type Value, valueAt } from "../../../../shared/fieldpath/value.ts";
 import { randomInputName, type UnknownTemplateInput } from "../../../../shared/ownership/renderFacts.ts";
+import { memoize } from "../../../../shared/util/collections.ts";
 import { getFields, type LocatedValue, listItems } from "../locatedValues.ts";
 import type { RenderedObject } from "../model.ts";
 import { findTemplate, isManifestTemplate } from "./chart.ts";

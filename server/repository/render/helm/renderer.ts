@@ -1,8 +1,8 @@
 /** Renders a release: reads the chart and its values, runs Helm on copies of them, and locates the objects or all their fields. */
 
 import { createHash } from "node:crypto";
-import { memoize } from "../../../../shared/fieldpath/collections.ts";
 import { hookAnnotation } from "../../../../shared/manifest/helmMetadata.ts";
+import { memoize } from "../../../../shared/util/collections.ts";
 import { createLatestResultCache, LRUCache } from "../../../io/caching/lruCache.ts";
 import { toolPathEnvVariables } from "../../../io/files/public.ts";
 import { sha256 } from "../../../io/remoteSources/public.ts";

@@ -3,7 +3,7 @@
  * cluster.
  */
 
-import { groupBy } from "../../../../shared/fieldpath/collections.ts";
+import { groupBy } from "../../../../shared/util/collections.ts";
 import { findTool } from "../../../io/files/public.ts";
 import { packTgzArchive } from "../../../io/remoteSources/public.ts";
 import { withLfLineEnds } from "../lineEnds.ts";

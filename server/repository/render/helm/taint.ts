@@ -3,7 +3,7 @@
  * variables, blocks and named templates, and treats a line as tainted when in doubt.
  */
 
-import { groupBy, memoize } from "../../../../shared/fieldpath/collections.ts";
+import { groupBy, memoize } from "../../../../shared/util/collections.ts";
 import type { ChartFile, ChartFiles } from "./chartFiles.ts";
 import { findYamlKeyLines, type YamlKeyLine } from "./templateLines.ts";
 import { type ParsedTemplateLine, parseTemplate, readControlKeyword, type TemplateAction } from "./templateSyntax.ts";

@@ -3,8 +3,9 @@
  * that wrote each field.
  * Invariant: a line gets no sentinel if the comment could become part of a value. Its field is attributed to the parent's line.
  */
-import { memoize } from "../../../../shared/fieldpath/collections.ts";
+
 import type { Range } from "../../../../shared/manifest/model.ts";
+import { memoize } from "../../../../shared/util/collections.ts";
 import { type ChartFile, getChartFileText } from "./chartFiles.ts";
 import { type ParsedTemplateLine, parseTemplate, type TextReplacement } from "./templateSyntax.ts";
 

@@ -1,6 +1,7 @@
 /** Splits a Go template into lines and actions. It does not validate: Helm does. */
-import { memoize } from "../../../../shared/fieldpath/collections.ts";
+
 import type { Range } from "../../../../shared/manifest/model.ts";
+import { memoize } from "../../../../shared/util/collections.ts";
 import { type ChartFile, getChartFileText } from "./chartFiles.ts";
 
 /** A template line. An action that spans several lines belongs to a single `ParsedTemplateLine`. */

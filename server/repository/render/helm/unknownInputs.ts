@@ -1,9 +1,9 @@
 /** The inputs that a chart gets at apply time and that an offline render lacks, each with the template lines that depend on it. */
 
-import { collectReachable, groupByEachKey, memoize } from "../../../../shared/fieldpath/collections.ts";
 import { printJson } from "../../../../shared/fieldpath/json.ts";
 import { isMap } from "../../../../shared/fieldpath/value.ts";
 import { chartDigestInputName, kubePatchInputName } from "../../../../shared/ownership/renderFacts.ts";
+import { collectReachable, groupByEachKey, memoize } from "../../../../shared/util/collections.ts";
 import { findChartScopesOfFile } from "./chart.ts";
 import { getChartFileText } from "./chartFiles.ts";
 import type { HelmInputs, TemplateEdits } from "./model.ts";

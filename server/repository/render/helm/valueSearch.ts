@@ -1,7 +1,7 @@
 /** Finds the value behind a field that no sentinel reached, such as a boolean or a loop count, by the names in its template line. */
 
-import { groupBy } from "../../../../shared/fieldpath/collections.ts";
 import { isCollection, isList, isMap, type Value } from "../../../../shared/fieldpath/value.ts";
+import { groupBy } from "../../../../shared/util/collections.ts";
 import type { ChartScope } from "./chart.ts";
 import { type ChartFile, getChartFileText } from "./chartFiles.ts";
 import type { HelmInputs } from "./model.ts";

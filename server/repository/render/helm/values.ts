@@ -1,10 +1,10 @@
 /** Represents a release's values as layers, one per values file, and finds where the effective value of a key is written. */
 
 import path from "node:path";
-import { memoize } from "../../../../shared/fieldpath/collections.ts";
 import { printJson } from "../../../../shared/fieldpath/json.ts";
 import type { Value } from "../../../../shared/fieldpath/value.ts";
 import { withValueAtKeyPath } from "../../../../shared/manifest/setValue.ts";
+import { memoize } from "../../../../shared/util/collections.ts";
 import type { StoredRelease } from "../../../io/cluster/ports.ts";
 import { pathExists } from "../../../io/files/public.ts";
 import { getFields, type LocatedValue, listItems, refuseLockedFile } from "../locatedValues.ts";

@@ -2,9 +2,10 @@
  * Lists the user's values and the chart's defaults, and tests by rendering whether a given value has any effect on the
  * output.
  */
-import { getOrCompute } from "../../../../shared/fieldpath/collections.ts";
+
 import { printJson } from "../../../../shared/fieldpath/json.ts";
 import { isCollection, isList, isMap, mapChildren, type Value, withEntry } from "../../../../shared/fieldpath/value.ts";
+import { getOrCompute } from "../../../../shared/util/collections.ts";
 import { locateKey } from "../locatedValues.ts";
 import type { GivenValue, ValuesProbe } from "../model.ts";
 import { getChartFileText } from "./chartFiles.ts";

@@ -1,6 +1,7 @@
 /** Lets Helm validate values against values.schema.json without following the schema's references to other files or hosts. */
-import { memoize } from "../../../../shared/fieldpath/collections.ts";
+
 import { splitJsonPointer } from "../../../../shared/fieldpath/jsonPointer.ts";
+import { memoize } from "../../../../shared/util/collections.ts";
 import { locateKey } from "../locatedValues.ts";
 import type { Rendering } from "../model.ts";
 import type { ChartFile } from "./chartFiles.ts";

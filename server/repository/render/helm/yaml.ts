@@ -1,8 +1,8 @@
 /** Parses the YAML that Helm reads and prints. Like Helm, it accepts duplicate keys. Invalid input is left for Helm to report. */
 
-import { groupBy, memoize } from "../../../../shared/fieldpath/collections.ts";
 import { isList, isMap, listAt, stringAt, valueAt } from "../../../../shared/fieldpath/value.ts";
 import { evaluateTrees, parseDocumentTrees, splitDocuments } from "../../../../shared/manifest/documents.ts";
+import { groupBy, memoize } from "../../../../shared/util/collections.ts";
 import { YamlError } from "../../../../shared/yaml/node.ts";
 import { getFields, type LocatedValue, listItems, locateWholeFile, shiftLocation, type TextLocation } from "../locatedValues.ts";
 import { type ChartFile, getChartFileText } from "./chartFiles.ts";

@@ -1,9 +1,9 @@
 /** Reads the files that kustomizations reference: regular files of bounded size that the read policy allows. */
 
 import path from "node:path";
-import { getOrCompute, memoize } from "../../../../shared/fieldpath/collections.ts";
 import { isList, isMap, type Value } from "../../../../shared/fieldpath/value.ts";
 import { splitDocuments } from "../../../../shared/manifest/documents.ts";
+import { getOrCompute, memoize } from "../../../../shared/util/collections.ts";
 import type { MapNode } from "../../../../shared/yaml/node.ts";
 import { createSemaphore } from "../../../io/async/public.ts";
 import { LRUCache } from "../../../io/caching/lruCache.ts";

@@ -1,7 +1,7 @@
 /** A tree of kustomizations as it was read from disk. */
 
 import path from "node:path";
-import { collectReachable } from "../../../../shared/fieldpath/collections.ts";
+import { collectReachable } from "../../../../shared/util/collections.ts";
 import type { GitSource } from "../../../io/files/public.ts";
 import { type LocatedValue, listItems } from "../locatedValues.ts";
 

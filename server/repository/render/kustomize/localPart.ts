@@ -3,9 +3,10 @@
  * Invariant: each remaining object renders exactly as in the full tree. If that is uncertain, the object or the whole result is
  * dropped.
  */
-import { collectReachable, memoize } from "../../../../shared/fieldpath/collections.ts";
+
 import { appendToPointer } from "../../../../shared/fieldpath/jsonPointer.ts";
 import { isBlank, isList, isMap, stringAt, type Value, valueAt } from "../../../../shared/fieldpath/value.ts";
+import { collectReachable, memoize } from "../../../../shared/util/collections.ts";
 import { formatKindAndName } from "../../../io/files/public.ts";
 import { assembleLocatedList, getFields, type LocatedValue, listItems, locateValueOnly, parseInlineDocuments } from "../locatedValues.ts";
 import type { RenderProblem } from "../model.ts";

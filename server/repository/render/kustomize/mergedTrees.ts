@@ -7,9 +7,9 @@
  * namespace and ignores the namespace's name. `countMergeableObjects` excludes whatever reaches across namespaces.
  */
 
-import { getOrCompute } from "../../../../shared/fieldpath/collections.ts";
 import { printJson } from "../../../../shared/fieldpath/json.ts";
 import { isMap, someString, stringAt, type Value, valueAt, withEntry } from "../../../../shared/fieldpath/value.ts";
+import { getOrCompute } from "../../../../shared/util/collections.ts";
 import type { LocatedValue } from "../locatedValues.ts";
 import type { KustomizeFiles } from "./copies.ts";
 import { isClusterScoped } from "./inProcess.ts";

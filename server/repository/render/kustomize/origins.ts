@@ -3,10 +3,10 @@
  * file has the same value.
  */
 
-import { groupBy } from "../../../../shared/fieldpath/collections.ts";
 import { equalValues } from "../../../../shared/fieldpath/compare.ts";
 import { appendToPointer } from "../../../../shared/fieldpath/jsonPointer.ts";
 import { isCollection, isList, stringAt, type Value, valueAt } from "../../../../shared/fieldpath/value.ts";
+import { groupBy } from "../../../../shared/util/collections.ts";
 import { getFields, type LocatedValue, listItems, locateValue } from "../locatedValues.ts";
 import type { FieldSource, RenderedObject } from "../model.ts";
 import { type KustomizeLayer, listDocuments, listEntries, type ReferencedFile } from "./layerModel.ts";

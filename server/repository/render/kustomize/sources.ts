@@ -2,10 +2,11 @@
  * Builds a source map by comparing a normal build with a sentinel build of the same kustomization. Both have the same paths, and
  * each sentinel identifies the location that set the corresponding value.
  */
-import { memoize } from "../../../../shared/fieldpath/collections.ts";
+
 import { appendToPointer } from "../../../../shared/fieldpath/jsonPointer.ts";
 import { isCollection, isMap, listAt, stringAt, type Value, valueAt } from "../../../../shared/fieldpath/value.ts";
 import type { Range } from "../../../../shared/manifest/model.ts";
+import { memoize } from "../../../../shared/util/collections.ts";
 import type { ScalarNode, ScalarStyle } from "../../../../shared/yaml/node.ts";
 import {
   getFields,

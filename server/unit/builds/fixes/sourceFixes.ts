@@ -3,11 +3,11 @@
  * values.
  */
 
-import { groupBy } from "../../../../shared/fieldpath/collections.ts";
 import type { FieldPath } from "../../../../shared/fieldpath/pathElement.ts";
 import { computeSpanningEdit } from "../../../../shared/manifest/applyEdits.ts";
 import { type Range, rangesTouch } from "../../../../shared/manifest/model.ts";
-import { formatCount } from "../../../../shared/ownership/words.ts";
+import { groupBy } from "../../../../shared/util/collections.ts";
+import { formatCount } from "../../../../shared/util/text.ts";
 import { addDrawbackToTitle, fitFieldIntoTitle, leaveFieldId, maxTitleLength, type SavedFile } from "../../../checks/fixes/public.ts";
 import type { FileAnalyzer } from "../../analysis/analysis.ts";
 import { findSafeFix, listFixesInRange } from "../../analysis/fileFixes.ts";

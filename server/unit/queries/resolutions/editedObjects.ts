@@ -1,6 +1,5 @@
 /** Simulates a unit's objects as they would be after edits that are not written yet. */
 
-import { groupBy } from "../../../../shared/fieldpath/collections.ts";
 import { equalValues } from "../../../../shared/fieldpath/compare.ts";
 import { printPath } from "../../../../shared/fieldpath/printPath.ts";
 import { splitDocuments } from "../../../../shared/manifest/documents.ts";
@@ -8,6 +7,7 @@ import type { ObjectKey } from "../../../../shared/manifest/model.ts";
 import { listIgnoredPaths } from "../../../../shared/ownership/fields/ignoredFields.ts";
 import type { Snapshot } from "../../../../shared/ownership/snapshot.ts";
 import { formatObjectKey } from "../../../../shared/ownership/words.ts";
+import { groupBy } from "../../../../shared/util/collections.ts";
 import type { Consequence, SimulationFailure } from "../../../checks/resolutions/public.ts";
 import { listObjects } from "../../analysis/fileObjects.ts";
 import type { TextsByPath } from "../../builds/fixes/leave/candidate.ts";

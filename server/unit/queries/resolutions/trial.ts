@@ -3,7 +3,6 @@
  * Invariant: the effects cover every object that an edit, a command or an option reaches, and not only the disputed ones.
  */
 
-import { groupBy } from "../../../../shared/fieldpath/collections.ts";
 import type { FieldPath } from "../../../../shared/fieldpath/pathElement.ts";
 import { equalPaths, pathsOverlap } from "../../../../shared/fieldpath/pathElement.ts";
 import { hasAtOrBelow } from "../../../../shared/fieldpath/set.ts";
@@ -15,6 +14,7 @@ import { predict } from "../../../../shared/ownership/predict.ts";
 import type { Snapshot } from "../../../../shared/ownership/snapshot.ts";
 import { getUpToDateLiveObject } from "../../../../shared/ownership/snapshot.ts";
 import { formatObjectKey } from "../../../../shared/ownership/words.ts";
+import { groupBy } from "../../../../shared/util/collections.ts";
 import { causesNewFailure } from "../../../checks/fixes/public.ts";
 import type { ApplyOption, Outcome, SimulationFailure } from "../../../checks/resolutions/public.ts";
 import {

@@ -8,7 +8,8 @@ import { findFieldLocations } from "../../../../shared/manifest/locate.ts";
 import { type Range, shiftEdits, shiftRange } from "../../../../shared/manifest/model.ts";
 import { isManualEdit } from "../../../../shared/ownership/roles.ts";
 import type { Snapshot } from "../../../../shared/ownership/snapshot.ts";
-import { formatList, formatObjectKey, formatOwnerNames, formatShortFieldPath } from "../../../../shared/ownership/words.ts";
+import { formatObjectKey, formatOwnerNames, formatShortFieldPath } from "../../../../shared/ownership/words.ts";
+import { formatList } from "../../../../shared/util/text.ts";
 import {
   findUnownedFields,
   isExportedFromCluster,

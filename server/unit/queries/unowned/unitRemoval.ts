@@ -3,10 +3,11 @@
  * are removed first, and the resolutions of the others are written on top of that.
  */
 
-import { groupBy } from "../../../../shared/fieldpath/collections.ts";
 import { isAtOrBelow } from "../../../../shared/fieldpath/pathElement.ts";
-import { formatList, formatShortFieldPath } from "../../../../shared/ownership/words.ts";
+import { formatShortFieldPath } from "../../../../shared/ownership/words.ts";
 import type { VerdictAfterEdits } from "../../../../shared/protocol/review.ts";
+import { groupBy } from "../../../../shared/util/collections.ts";
+import { formatList } from "../../../../shared/util/text.ts";
 import { toWrittenPath } from "../../../checks/fixes/public.ts";
 import { identifyDispute } from "../../../checks/resolutions/public.ts";
 import { hasFieldSetInFile } from "../../../repository/render/public.ts";

@@ -15,9 +15,9 @@ import { getManagerDisplayName } from "../../../../shared/ownership/managers.ts"
 import { describeMergeStrategy, findFieldOwners } from "../../../../shared/ownership/owners.ts";
 import { maskSecret } from "../../../../shared/ownership/secrets.ts";
 import { decodeLiveObject, type LiveObject } from "../../../../shared/ownership/snapshot.ts";
-import { formatList } from "../../../../shared/ownership/words.ts";
 import type { SchemaType } from "../../../../shared/schema/model.ts";
 import { listValueChildren } from "../../../../shared/typed/atPath.ts";
+import { formatList } from "../../../../shared/util/text.ts";
 import { documentsOf, kindOf } from "../../../support/snapshots.ts";
 
 const names = { aliases: {}, us: [] };

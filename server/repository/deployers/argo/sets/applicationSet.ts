@@ -1,6 +1,5 @@
 /** Expands an ApplicationSet into the Applications that it generates, as far as that can be determined from the repository. */
 import { applyJsonMergePatch } from "../../../../../shared/clientside/jsonMerge.ts";
-import { memoize } from "../../../../../shared/fieldpath/collections.ts";
 import {
   asMap,
   fromPlainJson,
@@ -14,6 +13,7 @@ import {
   type ValueMap,
   valueAt,
 } from "../../../../../shared/fieldpath/value.ts";
+import { memoize } from "../../../../../shared/util/collections.ts";
 import type { Repository } from "../../../../io/files/public.ts";
 import { parseFirstYamlValue } from "../../locatedFields.ts";
 import { flattenToDottedPaths, type GeneratorContext, generateParameters } from "./generators.ts";

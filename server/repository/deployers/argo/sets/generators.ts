@@ -4,7 +4,6 @@
  */
 
 import path from "node:path";
-import { collectReachable, memoize } from "../../../../../shared/fieldpath/collections.ts";
 import { printJson } from "../../../../../shared/fieldpath/json.ts";
 import {
   fromPlainJson,
@@ -17,6 +16,7 @@ import {
   type Value,
   valueAt,
 } from "../../../../../shared/fieldpath/value.ts";
+import { collectReachable, memoize } from "../../../../../shared/util/collections.ts";
 import { listMissingSubmodules, type Repository } from "../../../../io/files/public.ts";
 import { parsePathGlob, parseSlashMatchingGlob } from "../../globs.ts";
 import { parseFirstYamlValue } from "../../locatedFields.ts";

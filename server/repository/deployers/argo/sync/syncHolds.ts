@@ -1,6 +1,6 @@
 /** What keeps a sync from starting now, although the commit changes the Application's objects. */
 import { stringAt, valueAt } from "../../../../../shared/fieldpath/value.ts";
-import { formatList } from "../../../../../shared/ownership/words.ts";
+import { formatList } from "../../../../../shared/util/text.ts";
 import { type DeployerConfig, toControllerObject } from "../../deployer.ts";
 import type { ApplyStep, UnitSteps } from "../../unitRun.ts";
 import { generatePathsKey, skipReconcileKey, skipsReconciliation } from "../annotations.ts";

@@ -1,7 +1,7 @@
 /** Argo CD's sync options: a list in the Application, and a comma-separated annotation on each object. */
 import { stringAt, stringsAt, type Value } from "../../../../../shared/fieldpath/value.ts";
 import type { FindingStatement } from "../../../../../shared/ownership/finding.ts";
-import { formatList, pluralize } from "../../../../../shared/ownership/words.ts";
+import { formatList, pluralize } from "../../../../../shared/util/text.ts";
 import type { ApplyRequest, DeployerConfig } from "../../deployer.ts";
 
 export const syncOptionsKey = "argocd.argoproj.io/sync-options";

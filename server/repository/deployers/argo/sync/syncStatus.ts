@@ -1,9 +1,11 @@
 /** Which objects make an Application OutOfSync, before a sync and after one that runs to its end. */
-import { memoize } from "../../../../../shared/fieldpath/collections.ts";
+
 import { stringAt, valueAt } from "../../../../../shared/fieldpath/value.ts";
 import { describeHelmOrArgoHook } from "../../../../../shared/ownership/deployers.ts";
-import { formatList, formatObjectKey } from "../../../../../shared/ownership/words.ts";
+import { formatObjectKey } from "../../../../../shared/ownership/words.ts";
 import { getGroupKind } from "../../../../../shared/schema/kindNames.ts";
+import { memoize } from "../../../../../shared/util/collections.ts";
+import { formatList } from "../../../../../shared/util/text.ts";
 import { staysOutOfSync } from "../../../../checks/rules/public.ts";
 import type { ObjectKey } from "../../../../io/cluster/ports.ts";
 import { type DeployerConfig, describeController, isSameTrackingOwner, type UnitDecision } from "../../deployer.ts";

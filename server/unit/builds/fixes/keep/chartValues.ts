@@ -14,9 +14,9 @@ import {
 import { removeValueFromYamlText, toKeyPath } from "../../../../../shared/manifest/keyPaths.ts";
 import { orderKeysLike } from "../../../../../shared/manifest/neighbourStyle.ts";
 import { type KeyPath, setValueInYamlText, valueAtKeyPath } from "../../../../../shared/manifest/setValue.ts";
-import { capitalize } from "../../../../../shared/ownership/words.ts";
 import type { SchemaType } from "../../../../../shared/schema/model.ts";
 import { findExistingPathPrefix, valueAtPath } from "../../../../../shared/typed/atPath.ts";
+import { capitalize } from "../../../../../shared/util/text.ts";
 import type { FieldChange } from "../../../../checks/fixes/public.ts";
 import type { RenderedUnit } from "../../../../repository/catalog/public.ts";
 import type { FieldSource, RenderedObject, ValuesProbe } from "../../../../repository/render/public.ts";

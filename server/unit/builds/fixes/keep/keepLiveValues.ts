@@ -10,9 +10,10 @@ import { applyEdits } from "../../../../../shared/manifest/applyEdits.ts";
 import { toKeyPath } from "../../../../../shared/manifest/keyPaths.ts";
 import { splitDifference } from "../../../../../shared/ownership/fields/valueDifferences.ts";
 import { getUpToDateLiveObject, type Snapshot } from "../../../../../shared/ownership/snapshot.ts";
-import { formatList, formatShortFieldPath } from "../../../../../shared/ownership/words.ts";
+import { formatShortFieldPath } from "../../../../../shared/ownership/words.ts";
 import { deducedType } from "../../../../../shared/schema/deduced.ts";
 import { findExistingPathPrefix, valueAtPath } from "../../../../../shared/typed/atPath.ts";
+import { formatList } from "../../../../../shared/util/text.ts";
 import {
   type FieldChange,
   hasLiveValue,

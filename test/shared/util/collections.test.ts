@@ -1,5 +1,5 @@
 import { expect, test, vi } from "vitest";
-import { memoize, withOwnMemoizedResults } from "../../../shared/fieldpath/collections.ts";
+import { memoize, withOwnMemoizedResults } from "../../../shared/util/collections.ts";
 
 test("an object that stores its memoized results keeps those of each function apart, and passes none to a copy", () => {
   const readSize = vi.fn(({ size }: { size: number }) => size);
