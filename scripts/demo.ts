@@ -9,7 +9,7 @@ import { runCommandLine } from "../server/cli/run.ts";
 import type { Session } from "../server/editor/session/model.ts";
 import { openSession } from "../server/editor/session/openSession.ts";
 import { createLineIndex } from "../shared/manifest/lineIndex.ts";
-import { composeCommandLine } from "../shared/ownership/text/kubectlCommands.ts";
+import { composeCommandLine } from "../shared/ownership/wording/kubectlCommands.ts";
 
 /** The examples are copied out of this repository, whose test data would be indexed and whose commits would count as their history. */
 const root = realpathSync(mkdtempSync(path.join(tmpdir(), "field-ownership-demo-")));

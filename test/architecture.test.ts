@@ -141,7 +141,7 @@ test("only the table of managers tests how a manager's name is spelled", () => {
   const pattern =
     /\bmanager (?:===|!==) "\w|\bmanager\.(?:startsWith|endsWith|includes|match)\(|\/\S*[a-z]{4}\S*\/i?\.test\((?:\w+\.)?manager\)/;
   // These compare with the name that a setting or a deployer's policy gives.
-  const allowed = ["server/unit/openFiles/targets.ts", "shared/ownership/deployers.ts", "shared/ownership/managers.ts"];
+  const allowed = ["server/unit/openFiles/targets.ts", "shared/ownership/owners/deployers.ts", "shared/ownership/owners/managers.ts"];
   expect(sources.filter((file) => pattern.test(readFileSync(path.join(root, file), "utf8"))).toSorted()).toEqual(allowed);
 });
 

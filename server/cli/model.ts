@@ -1,6 +1,6 @@
 /** Types shared by the CLI: its environment, exit codes and check results. */
 
-import type { Severity } from "../../shared/ownership/finding.ts";
+import type { Severity } from "../../shared/ownership/model/finding.ts";
 import type { Impersonation } from "../io/cluster/config/impersonation.ts";
 import type { Cluster } from "../io/cluster/ports.ts";
 import type { ApplyUnit } from "../repository/deployers/public.ts";

@@ -6,7 +6,7 @@
 import { beforeAll, expect, test } from "vitest";
 import { parse } from "yaml";
 import { parseJson } from "../../shared/fieldpath/json.ts";
-import { decodeLiveObject } from "../../shared/ownership/snapshot.ts";
+import { decodeLiveObject } from "../../shared/ownership/model/snapshot.ts";
 import { applierOf, cases, definitions, describedKind, has, readCase, stateAt } from "../cases/page.ts";
 import { kindOf } from "../support/snapshots.ts";
 import type { ClusterObject } from "./connect.ts";

@@ -8,7 +8,7 @@ import { readSettings } from "../../server/editor/lsp/editorSettings.ts";
 import { openSession } from "../../server/editor/session/openSession.ts";
 import { createCluster } from "../../server/io/cluster/cluster.ts";
 import { applyEdits } from "../../shared/manifest/applyEdits.ts";
-import { formatShortFieldPath } from "../../shared/ownership/words.ts";
+import { formatShortFieldPath } from "../../shared/ownership/wording/words.ts";
 import { folderWith } from "../support/folder.ts";
 import { listMenu } from "../support/menu.ts";
 import {

@@ -2,8 +2,8 @@
 import fc from "fast-check";
 import { expect, test, vi } from "vitest";
 import { fromPlainJson } from "../../shared/fieldpath/value.ts";
-import { findResourceViolations } from "../../shared/ownership/admission/podResources.ts";
-import { enforceLabel, findSecurityViolations } from "../../shared/ownership/admission/podSecurity.ts";
+import { findResourceViolations } from "../../shared/ownership/refusals/admission/podResources.ts";
+import { enforceLabel, findSecurityViolations } from "../../shared/ownership/refusals/admission/podSecurity.ts";
 import { kindOf } from "../support/snapshots.ts";
 import { sharedServer } from "./sharedServer.ts";
 

@@ -6,7 +6,7 @@ import { beforeAll, expect, test } from "vitest";
 import { checkSnapshot } from "../../server/checks/rules/check.ts";
 import { parseJson } from "../../shared/fieldpath/json.ts";
 import { parseDocument } from "../../shared/manifest/parseDocument.ts";
-import type { LiveLookupResult } from "../../shared/ownership/snapshot.ts";
+import type { LiveLookupResult } from "../../shared/ownership/model/snapshot.ts";
 import { applier, savedLive, snapshot } from "../support/snapshots.ts";
 import type { ClusterObject } from "./connect.ts";
 import { sharedServer } from "./sharedServer.ts";

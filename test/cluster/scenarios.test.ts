@@ -5,7 +5,7 @@
 
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { createCliCluster } from "../../server/io/cluster/main.ts";
-import type { Prediction } from "../../shared/ownership/predict.ts";
+import type { Prediction } from "../../shared/ownership/prediction/predict.ts";
 import { folderWith } from "../support/folder.ts";
 import type { LspClient } from "../support/lspClient.ts";
 import { sampleInShortRun } from "../support/shortRun.ts";

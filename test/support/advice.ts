@@ -1,6 +1,6 @@
 import { expect } from "vitest";
-import type { Finding } from "../../shared/ownership/finding.ts";
-import type { SeverityByRuleCode } from "../../shared/ownership/snapshot.ts";
+import type { Finding } from "../../shared/ownership/model/finding.ts";
+import type { SeverityByRuleCode } from "../../shared/ownership/model/snapshot.ts";
 
 /** Invariants of every rule's findings, unless the user chose another severity. Checked for all fixtures and recorded cases. */
 export function expectActionable({ code, severity, advice, verdict, certainty, message }: Finding, levels: SeverityByRuleCode = {}): void {

@@ -7,8 +7,8 @@ import { listSimulatedFixes } from "../../server/checks/fixes/fixes.ts";
 import { checkSnapshot } from "../../server/checks/rules/check.ts";
 import { createLineIndex } from "../../shared/manifest/lineIndex.ts";
 import type { TextEdit } from "../../shared/manifest/model.ts";
-import type { Finding } from "../../shared/ownership/finding.ts";
-import type { Snapshot } from "../../shared/ownership/snapshot.ts";
+import type { Finding } from "../../shared/ownership/model/finding.ts";
+import type { Snapshot } from "../../shared/ownership/model/snapshot.ts";
 import { expectActionable } from "./advice.ts";
 import { type Fixture, readFixture, withFixtureDefaults } from "./fixture.ts";
 

@@ -1,7 +1,7 @@
 /** A fake cluster: its kubeconfig description, the requests it received, and its responses. */
 import type { Cluster, ClusterKind, ClusterTarget, ObjectKey, TargetDescription } from "../../server/io/cluster/ports.ts";
 import type { Value } from "../../shared/fieldpath/value.ts";
-import type { LiveSource } from "../../shared/ownership/snapshot.ts";
+import type { LiveSource } from "../../shared/ownership/model/snapshot.ts";
 
 const record: Value = new Map<string, Value>([
   ["manager", "ci"],

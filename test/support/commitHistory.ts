@@ -1,6 +1,6 @@
 /** A Git history for a snapshot, without a repository. */
 import type { Value } from "../../shared/fieldpath/value.ts";
-import type { Commit, CommitHistory } from "../../shared/ownership/history/model.ts";
+import type { Commit, CommitHistory } from "../../shared/ownership/model/history.ts";
 
 export interface TestCommit extends Partial<Commit> {
   /** Null if the commit lacks the object. */

@@ -37,9 +37,7 @@ import { parseDocumentTrees } from "../../shared/manifest/documents.ts";
 import type { ManifestDocument } from "../../shared/manifest/model.ts";
 import { readObjectKey } from "../../shared/manifest/objectKey.ts";
 import { parseDocument } from "../../shared/manifest/parseDocument.ts";
-import { inferApplier } from "../../shared/ownership/appliers/inferApplier.ts";
-import { updateOwnershipHistory } from "../../shared/ownership/fields/ownershipChanges.ts";
-import { randomInputName } from "../../shared/ownership/renderFacts.ts";
+import { randomInputName } from "../../shared/ownership/model/renderFacts.ts";
 import {
   type Applier,
   decodeLiveObject,
@@ -48,7 +46,9 @@ import {
   type SeverityByRuleCode,
   type SeverityOrOff,
   type Snapshot,
-} from "../../shared/ownership/snapshot.ts";
+} from "../../shared/ownership/model/snapshot.ts";
+import { inferApplier } from "../../shared/ownership/owners/appliers/inferApplier.ts";
+import { updateOwnershipHistory } from "../../shared/ownership/owners/ownershipChanges.ts";
 import { listBundledKinds } from "../../shared/schema/bundled.ts";
 import { readCrdKinds } from "../../shared/schema/fromCrd.ts";
 import type { SchemaType } from "../../shared/schema/model.ts";

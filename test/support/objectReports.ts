@@ -1,6 +1,6 @@
 import type { Session } from "../../server/editor/session/model.ts";
 import { listSentObjects, type SentObject } from "../../server/unit/plan/summary.ts";
-import type { Snapshot } from "../../shared/ownership/snapshot.ts";
+import type { Snapshot } from "../../shared/ownership/model/snapshot.ts";
 
 type ObjectReport = Omit<SentObject, "snapshot" | "live"> & Pick<Snapshot, "live">;
 

@@ -7,7 +7,7 @@ import { assemblePlan } from "../../server/unit/plan/fragment.ts";
 import { listSentObjects, listSkippedInputs } from "../../server/unit/plan/summary.ts";
 import { describeObjectVerdict } from "../../server/unit/plan/verdicts.ts";
 import type { Plan } from "../../server/unit/types/plan.ts";
-import type { Snapshot } from "../../shared/ownership/snapshot.ts";
+import type { Snapshot } from "../../shared/ownership/model/snapshot.ts";
 
 /** The plan of a file that holds only this snapshot's object. */
 export function planSnapshot(snapshot: Snapshot): Plan {

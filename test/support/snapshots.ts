@@ -6,7 +6,13 @@ import { isList, stringAt, type Value, valueAt } from "../../shared/fieldpath/va
 import { splitDocuments } from "../../shared/manifest/documents.ts";
 import type { ManifestDocument, ManifestObject } from "../../shared/manifest/model.ts";
 import { parseDocument } from "../../shared/manifest/parseDocument.ts";
-import { type Applier, decodeLiveObject, type KindInfo, type LiveLookupResult, type Snapshot } from "../../shared/ownership/snapshot.ts";
+import {
+  type Applier,
+  decodeLiveObject,
+  type KindInfo,
+  type LiveLookupResult,
+  type Snapshot,
+} from "../../shared/ownership/model/snapshot.ts";
 import { findBundledKind } from "../../shared/schema/bundled.ts";
 import { deducedType } from "../../shared/schema/deduced.ts";
 import type { SchemaType } from "../../shared/schema/model.ts";

@@ -5,12 +5,12 @@
 export const toolBranchesByReason: Readonly<Record<string, readonly string[]>> = {
   "A field manager's name is data in the cluster, whichever tool applies the unit.": [
     "server/checks/rules/removals/leftBehind.ts",
-    "shared/ownership/deployers.ts",
-    "shared/ownership/fields/leftovers.ts",
-    "shared/ownership/managerTable.ts",
-    "shared/ownership/managers.ts",
-    "shared/ownership/migration.ts",
-    "shared/ownership/predict.ts",
+    "shared/ownership/owners/deployers.ts",
+    "shared/ownership/prediction/fields/leftovers.ts",
+    "shared/ownership/owners/managerTable.ts",
+    "shared/ownership/owners/managers.ts",
+    "shared/ownership/consequences/migration.ts",
+    "shared/ownership/prediction/predict.ts",
   ],
   "Advice or a printed command quotes a tool's own option.": [
     "server/checks/fixes/force.ts",
@@ -41,8 +41,8 @@ export const toolBranchesByReason: Readonly<Record<string, readonly string[]>> =
     "server/commit/ordering/commitView.ts",
     "server/commit/ordering/referenceFindings.ts",
     "server/unit/plan/unitLinks.ts",
-    "shared/ownership/comparison/settling.ts",
-    "shared/ownership/generatorTemplates.ts",
-    "shared/ownership/references.ts",
+    "shared/ownership/consequences/comparison/settling.ts",
+    "shared/ownership/prediction/generatorTemplates.ts",
+    "shared/ownership/refusals/references.ts",
   ],
 };

@@ -1,6 +1,6 @@
 import type { TextEdit } from "../../../shared/manifest/model.ts";
 import { isJsonText } from "../../../shared/manifest/printYaml.ts";
-import { findRemovalsIfManifestComplete } from "../../../shared/ownership/fields/conditionalRemovals.ts";
+import { findRemovalsIfManifestComplete } from "../../../shared/ownership/prediction/fields/conditionalRemovals.ts";
 import type { FixProvider } from "./fix.ts";
 import { fitTextIntoTitle } from "./titles.ts";
 

@@ -1,5 +1,5 @@
 import { dropFields } from "../../../shared/manifest/dropFields.ts";
-import { findServerSetFields } from "../../../shared/ownership/fields/exportLeftovers.ts";
+import { findServerSetFields } from "../../../shared/ownership/prediction/fields/exportLeftovers.ts";
 import { formatCount } from "../../../shared/util/text.ts";
 import type { FixProvider } from "./fix.ts";
 import { keepsWritingField } from "./leaveField.ts";

@@ -1,10 +1,10 @@
 /** Finds why a user might regret a fix that ends its finding. A fix with a drawback says so in its title and is listed after the others. */
 
 import { equalValues } from "../../../shared/fieldpath/compare.ts";
-import { hasOwnChange, mergeWithLiveValue } from "../../../shared/ownership/mergeBase.ts";
-import { getFinalApplyOutcome } from "../../../shared/ownership/outcome.ts";
-import { getUpToDateLiveObject, type Snapshot } from "../../../shared/ownership/snapshot.ts";
-import { isStoredAs } from "../../../shared/ownership/writes/threeWayMerge.ts";
+import { getUpToDateLiveObject, type Snapshot } from "../../../shared/ownership/model/snapshot.ts";
+import { hasOwnChange, mergeWithLiveValue } from "../../../shared/ownership/prediction/history/mergeBase.ts";
+import { isStoredAs } from "../../../shared/ownership/prediction/history/threeWayMerge.ts";
+import { getFinalApplyOutcome } from "../../../shared/ownership/refusals/outcome.ts";
 import { valueAtPath } from "../../../shared/typed/atPath.ts";
 import type { FindingToFix, Fix, FixDrawback, OfferedFix } from "./fix.ts";
 import { toForcedSnapshot } from "./simulate.ts";

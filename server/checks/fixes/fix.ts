@@ -5,7 +5,7 @@ import type { Intent } from "../../../shared/intents.ts";
 import type { FieldRemoval } from "../../../shared/manifest/dropFields.ts";
 import type { TextEdit } from "../../../shared/manifest/model.ts";
 import type { FieldValueWrite } from "../../../shared/manifest/writeValues.ts";
-import type { Snapshot } from "../../../shared/ownership/snapshot.ts";
+import type { Snapshot } from "../../../shared/ownership/model/snapshot.ts";
 
 /** The input of a provider: a finding, identified by its data rather than its position, and the current snapshot. */
 export interface FindingToFix {

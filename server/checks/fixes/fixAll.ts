@@ -3,7 +3,7 @@
 import { sortEdits } from "../../../shared/manifest/applyEdits.ts";
 import { computeRemovalEdits } from "../../../shared/manifest/dropFields.ts";
 import { rangesTouch } from "../../../shared/manifest/model.ts";
-import type { Snapshot } from "../../../shared/ownership/snapshot.ts";
+import type { Snapshot } from "../../../shared/ownership/model/snapshot.ts";
 import { groupBy } from "../../../shared/util/collections.ts";
 import type { FindingToFix, OfferedFix } from "./fix.ts";
 import { proposePreferredFixes } from "./fixes.ts";

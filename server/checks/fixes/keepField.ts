@@ -1,10 +1,10 @@
 import { equalPaths, type FieldPath, field } from "../../../shared/fieldpath/pathElement.ts";
 import { isList, isMap, type Value } from "../../../shared/fieldpath/value.ts";
-import { findDroppedExceptRekeyed, type RemovedField } from "../../../shared/ownership/fields/droppedFields.ts";
-import { findMissingIgnoredFields } from "../../../shared/ownership/fields/missingIgnoredFields.ts";
-import { areAllAutomaticWriters } from "../../../shared/ownership/roles.ts";
-import { findAncestorGroup } from "../../../shared/ownership/text/groupByAncestor.ts";
-import { formatShortValue } from "../../../shared/ownership/words.ts";
+import { areAllAutomaticWriters } from "../../../shared/ownership/owners/roles.ts";
+import { findDroppedExceptRekeyed, type RemovedField } from "../../../shared/ownership/prediction/fields/droppedFields.ts";
+import { findMissingIgnoredFields } from "../../../shared/ownership/prediction/fields/missingIgnoredFields.ts";
+import { findAncestorGroup } from "../../../shared/ownership/wording/groupByAncestor.ts";
+import { formatShortValue } from "../../../shared/ownership/wording/words.ts";
 import { formatCount } from "../../../shared/util/text.ts";
 import { isLeftToOwner } from "../rules/advice/lastApplied.ts";
 import type { FindingToFix, FixProvider } from "./fix.ts";

@@ -1,5 +1,5 @@
 import { has } from "../../../shared/fieldpath/set.ts";
-import type { Snapshot } from "../../../shared/ownership/snapshot.ts";
+import type { Snapshot } from "../../../shared/ownership/model/snapshot.ts";
 import { formatCount, formatList } from "../../../shared/util/text.ts";
 import { planLeftoverRetirement } from "../rules/removals/leftBehind.ts";
 import { findHalfRemovedItem, planExclusionRetirement } from "../rules/retirement/conflictAdvice.ts";

@@ -3,8 +3,8 @@
  * one field at a time.
  */
 
-import { isFilledByClusterIfOmitted } from "../../../shared/ownership/fields/injectedFields.ts";
-import { findContestedField } from "../../../shared/ownership/predict.ts";
+import { isFilledByClusterIfOmitted } from "../../../shared/ownership/prediction/fields/injectedFields.ts";
+import { findContestedField } from "../../../shared/ownership/prediction/predict.ts";
 import { findDispute } from "../resolutions/dispute.ts";
 import { findFlippingField } from "../resolutions/flippingField.ts";
 import type { Dispute, Proposal } from "../resolutions/model.ts";

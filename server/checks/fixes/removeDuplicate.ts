@@ -2,7 +2,7 @@ import type { FieldPath } from "../../../shared/fieldpath/pathElement.ts";
 import { isList, isMap, type Value } from "../../../shared/fieldpath/value.ts";
 import { findFieldLocations } from "../../../shared/manifest/locate.ts";
 import type { FieldLocation } from "../../../shared/manifest/model.ts";
-import type { Snapshot } from "../../../shared/ownership/snapshot.ts";
+import type { Snapshot } from "../../../shared/ownership/model/snapshot.ts";
 import { valueAtPath } from "../../../shared/typed/atPath.ts";
 import type { FixProvider } from "./fix.ts";
 import { fitFieldIntoTitle } from "./titles.ts";

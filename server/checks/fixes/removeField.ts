@@ -1,5 +1,5 @@
-import { isFilledByClusterIfOmitted } from "../../../shared/ownership/fields/injectedFields.ts";
-import { findFieldOwners } from "../../../shared/ownership/owners.ts";
+import { findFieldOwners } from "../../../shared/ownership/owners/owners.ts";
+import { isFilledByClusterIfOmitted } from "../../../shared/ownership/prediction/fields/injectedFields.ts";
 import type { FixProvider } from "./fix.ts";
 import { fitFieldIntoTitle } from "./titles.ts";
 

@@ -1,6 +1,6 @@
 import { field } from "../../../shared/fieldpath/pathElement.ts";
 import { findAliasUsesAt, findFieldLocations } from "../../../shared/manifest/locate.ts";
-import { suggestFieldName } from "../../../shared/ownership/validation/schemaProblems.ts";
+import { suggestFieldName } from "../../../shared/ownership/prediction/schemaProblems.ts";
 import { typeAtPath, valueAtPath } from "../../../shared/typed/atPath.ts";
 import { validate } from "../../../shared/typed/validate.ts";
 import type { FindingToFix, FixProvider } from "./fix.ts";

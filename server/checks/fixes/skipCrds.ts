@@ -1,6 +1,6 @@
-import { getForceConflictsOption, getManagerTool } from "../../../shared/ownership/managers.ts";
-import { findConflict } from "../../../shared/ownership/predict.ts";
-import type { Applier } from "../../../shared/ownership/snapshot.ts";
+import type { Applier } from "../../../shared/ownership/model/snapshot.ts";
+import { getForceConflictsOption, getManagerTool } from "../../../shared/ownership/owners/managers.ts";
+import { findConflict } from "../../../shared/ownership/prediction/predict.ts";
 import type { FixProvider } from "./fix.ts";
 
 /**

@@ -2,8 +2,8 @@
 
 import type { FieldPath } from "../../../shared/fieldpath/pathElement.ts";
 import type { Value } from "../../../shared/fieldpath/value.ts";
-import { shortenDifferingValues } from "../../../shared/ownership/text/differingText.ts";
-import { formatShortFieldPath, formatShortValue } from "../../../shared/ownership/words.ts";
+import { shortenDifferingValues } from "../../../shared/ownership/wording/differingText.ts";
+import { formatShortFieldPath, formatShortValue } from "../../../shared/ownership/wording/words.ts";
 import { truncate } from "../../../shared/util/text.ts";
 
 export const maxTitleLength = 60;

@@ -1,7 +1,7 @@
 import type { FieldPath } from "../../../shared/fieldpath/pathElement.ts";
 import { printPathElement } from "../../../shared/fieldpath/printPath.ts";
 import type { Value } from "../../../shared/fieldpath/value.ts";
-import type { Snapshot } from "../../../shared/ownership/snapshot.ts";
+import type { Snapshot } from "../../../shared/ownership/model/snapshot.ts";
 import { listValueChildren, type MapFieldOrListItem, typeAtPath, valueAtPath } from "../../../shared/typed/atPath.ts";
 import type { FixProvider } from "./fix.ts";
 import { fitFieldIntoTitle } from "./titles.ts";

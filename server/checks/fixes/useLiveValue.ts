@@ -1,12 +1,12 @@
 import { equalPaths, type FieldPath } from "../../../shared/fieldpath/pathElement.ts";
 import { printPath } from "../../../shared/fieldpath/printPath.ts";
 import { isList, isMap, listAt, stringAt, type Value } from "../../../shared/fieldpath/value.ts";
-import { findNotationDifferences } from "../../../shared/ownership/compareValues.ts";
-import { listClaimTemplateNames } from "../../../shared/ownership/data/judgeDeletion.ts";
-import { isFilledByClusterIfOmitted } from "../../../shared/ownership/fields/injectedFields.ts";
-import { getUpToDateLiveObject, type Snapshot } from "../../../shared/ownership/snapshot.ts";
-import { compareCollections } from "../../../shared/ownership/text/changeText.ts";
-import { findImmutableFieldChanges } from "../../../shared/ownership/validation/immutable.ts";
+import { listClaimTemplateNames } from "../../../shared/ownership/consequences/data/judgeDeletion.ts";
+import { findNotationDifferences } from "../../../shared/ownership/model/compareValues.ts";
+import { getUpToDateLiveObject, type Snapshot } from "../../../shared/ownership/model/snapshot.ts";
+import { isFilledByClusterIfOmitted } from "../../../shared/ownership/prediction/fields/injectedFields.ts";
+import { findImmutableFieldChanges } from "../../../shared/ownership/refusals/validation/immutable.ts";
+import { compareCollections } from "../../../shared/ownership/wording/changeText.ts";
 import { valueAtPath } from "../../../shared/typed/atPath.ts";
 import { formatList } from "../../../shared/util/text.ts";
 import type { FixProvider } from "./fix.ts";

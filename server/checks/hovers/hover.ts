@@ -7,10 +7,10 @@ import { equalPaths, type FieldPath, fieldPath, isAtOrBelow } from "../../../sha
 import { fieldPathAtOffset, findAliasUsesAt, findFieldLocations, type PathAtOffset } from "../../../shared/manifest/locate.ts";
 import type { ManifestObject, Range } from "../../../shared/manifest/model.ts";
 import { containsPlaceholder } from "../../../shared/manifest/placeholders.ts";
-import type { Finding } from "../../../shared/ownership/finding.ts";
-import { findAtomicAncestor } from "../../../shared/ownership/owners.ts";
-import type { LiveObject, Snapshot } from "../../../shared/ownership/snapshot.ts";
-import { formatShortFieldPath } from "../../../shared/ownership/words.ts";
+import type { Finding } from "../../../shared/ownership/model/finding.ts";
+import type { LiveObject, Snapshot } from "../../../shared/ownership/model/snapshot.ts";
+import { findAtomicAncestor } from "../../../shared/ownership/owners/owners.ts";
+import { formatShortFieldPath } from "../../../shared/ownership/wording/words.ts";
 import type { SchemaType } from "../../../shared/schema/model.ts";
 import { findExistingPathPrefix } from "../../../shared/typed/atPath.ts";
 import { formatList } from "../../../shared/util/text.ts";

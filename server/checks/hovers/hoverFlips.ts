@@ -1,8 +1,8 @@
 /** The hover line that counts how often a field has changed its owner while the file was open. */
 import { equalPaths, type FieldPath } from "../../../shared/fieldpath/pathElement.ts";
-import { listContestedChanges } from "../../../shared/ownership/fields/ownershipChanges.ts";
-import type { Snapshot } from "../../../shared/ownership/snapshot.ts";
-import { formatOwnerNames, formatShortFieldPath } from "../../../shared/ownership/words.ts";
+import type { Snapshot } from "../../../shared/ownership/model/snapshot.ts";
+import { listContestedChanges } from "../../../shared/ownership/owners/ownershipChanges.ts";
+import { formatOwnerNames, formatShortFieldPath } from "../../../shared/ownership/wording/words.ts";
 import { findExistingPathPrefix } from "../../../shared/typed/atPath.ts";
 import { formatCount } from "../../../shared/util/text.ts";
 import { escapeMarkdown, formatCode } from "../printers/markdown.ts";

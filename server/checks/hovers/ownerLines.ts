@@ -3,12 +3,12 @@
 import type { ManagedFieldsEntry } from "../../../shared/apply/model.ts";
 import type { FieldPath } from "../../../shared/fieldpath/pathElement.ts";
 import { isList, stringAt, type Value } from "../../../shared/fieldpath/value.ts";
-import { getManagerDisplayName } from "../../../shared/ownership/managers.ts";
-import { describeMergeStrategy, findFieldOwners, isEntryOfApplier } from "../../../shared/ownership/owners.ts";
-import type { RoleContext } from "../../../shared/ownership/roles.ts";
-import { describeRole } from "../../../shared/ownership/roles.ts";
-import type { KindInfo, LiveObject, Snapshot } from "../../../shared/ownership/snapshot.ts";
-import { formatOwnerNames, formatShortFieldPath, formatShortValue } from "../../../shared/ownership/words.ts";
+import type { KindInfo, LiveObject, Snapshot } from "../../../shared/ownership/model/snapshot.ts";
+import { getManagerDisplayName } from "../../../shared/ownership/owners/managers.ts";
+import { describeMergeStrategy, findFieldOwners, isEntryOfApplier } from "../../../shared/ownership/owners/owners.ts";
+import type { RoleContext } from "../../../shared/ownership/owners/roles.ts";
+import { describeRole } from "../../../shared/ownership/owners/roles.ts";
+import { formatOwnerNames, formatShortFieldPath, formatShortValue } from "../../../shared/ownership/wording/words.ts";
 import { typeAtPath, valueAtPath } from "../../../shared/typed/atPath.ts";
 import { formatAge, formatCount, formatList } from "../../../shared/util/text.ts";
 import { escapeMarkdown, formatCode } from "../printers/markdown.ts";

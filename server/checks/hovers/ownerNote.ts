@@ -3,10 +3,10 @@
 import type { ManagedFieldsEntry } from "../../../shared/apply/model.ts";
 import type { FieldPath } from "../../../shared/fieldpath/pathElement.ts";
 import { isList, isMap, type Value } from "../../../shared/fieldpath/value.ts";
-import { getManagerDisplayName } from "../../../shared/ownership/managers.ts";
-import { findAtomicAncestor, isEntryOfApplier } from "../../../shared/ownership/owners.ts";
-import type { Snapshot } from "../../../shared/ownership/snapshot.ts";
-import { formatShortValue } from "../../../shared/ownership/words.ts";
+import type { Snapshot } from "../../../shared/ownership/model/snapshot.ts";
+import { getManagerDisplayName } from "../../../shared/ownership/owners/managers.ts";
+import { findAtomicAncestor, isEntryOfApplier } from "../../../shared/ownership/owners/owners.ts";
+import { formatShortValue } from "../../../shared/ownership/wording/words.ts";
 import type { FieldOwners } from "../../../shared/protocol/owners.ts";
 import { formatList, pluralize, toSanitizedLine, truncate } from "../../../shared/util/text.ts";
 import { findStoredSecretPath, listFieldOwners } from "../printers/fieldOwners.ts";

@@ -1,9 +1,9 @@
 /** Says who applies an object, and how. */
 
 import { kubectlManager } from "../../../shared/apply/lastApplied.ts";
-import { findKnownManager, forcesConflicts, getManagerDisplayName } from "../../../shared/ownership/managers.ts";
-import { kubectlClientSideManager } from "../../../shared/ownership/managerTable.ts";
-import type { DecidedApplier, Snapshot } from "../../../shared/ownership/snapshot.ts";
+import type { DecidedApplier, Snapshot } from "../../../shared/ownership/model/snapshot.ts";
+import { findKnownManager, forcesConflicts, getManagerDisplayName } from "../../../shared/ownership/owners/managers.ts";
+import { kubectlClientSideManager } from "../../../shared/ownership/owners/managerTable.ts";
 
 /** Describes an object's applier, such as "server-side as team-cd" or "by Argo CD, on a manual sync"; undefined if it is not known. */
 export function describeApplierOfObject({ applier, policy }: Snapshot): string | undefined {

@@ -2,7 +2,7 @@
  * Limits the findings shown in the editor: all errors, warnings and hints, but only three information findings per object. The
  * third states how many more there are.
  */
-import type { Finding } from "../../../shared/ownership/finding.ts";
+import type { Finding } from "../../../shared/ownership/model/finding.ts";
 
 const maxInformationFindings = 3;
 

@@ -1,12 +1,16 @@
 /** Describes an object's migration to server-side apply, as sentences and as documents for a diff. */
 import { equalPaths } from "../../../shared/fieldpath/pathElement.ts";
-import { describeRemovals } from "../../../shared/ownership/fields/droppedFields.ts";
-import { getManagerDisplayName } from "../../../shared/ownership/managers.ts";
-import { conflictsOnlyWithMigratedEntries, predictMigration, type ServerSideMigration } from "../../../shared/ownership/migration.ts";
-import type { FieldConflict } from "../../../shared/ownership/predict.ts";
-import type { Snapshot } from "../../../shared/ownership/snapshot.ts";
-import { describeValueChange } from "../../../shared/ownership/text/changeText.ts";
-import { describeLiveSource, formatShortFieldPath } from "../../../shared/ownership/words.ts";
+import {
+  conflictsOnlyWithMigratedEntries,
+  predictMigration,
+  type ServerSideMigration,
+} from "../../../shared/ownership/consequences/migration.ts";
+import type { Snapshot } from "../../../shared/ownership/model/snapshot.ts";
+import { getManagerDisplayName } from "../../../shared/ownership/owners/managers.ts";
+import { describeRemovals } from "../../../shared/ownership/prediction/fields/droppedFields.ts";
+import type { FieldConflict } from "../../../shared/ownership/prediction/predict.ts";
+import { describeValueChange } from "../../../shared/ownership/wording/changeText.ts";
+import { describeLiveSource, formatShortFieldPath } from "../../../shared/ownership/wording/words.ts";
 import { formatCount, formatList, pluralize } from "../../../shared/util/text.ts";
 import { composeDiff } from "./diffDocuments.ts";
 

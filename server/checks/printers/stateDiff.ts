@@ -5,7 +5,7 @@ import { comparePathElements, type FieldPath } from "../../../shared/fieldpath/p
 import { isList, isMap, type Value, type ValueMap, valueAt } from "../../../shared/fieldpath/value.ts";
 import { createLineIndex, type LineIndex } from "../../../shared/manifest/lineIndex.ts";
 import { printYaml } from "../../../shared/manifest/printYaml.ts";
-import { convertMaskedStringData, describeMaskTokens } from "../../../shared/ownership/secrets.ts";
+import { convertMaskedStringData, describeMaskTokens } from "../../../shared/ownership/model/secrets.ts";
 import type { SchemaType } from "../../../shared/schema/model.ts";
 import { getChildValue, listValueChildren, type MapFieldOrListItem } from "../../../shared/typed/atPath.ts";
 import { formatCount, replaceUnsafeCharacters } from "../../../shared/util/text.ts";

@@ -4,7 +4,7 @@ import {
   type DryRunVerification,
   describeDryRunDifference,
   isExpectedDryRunDifference,
-} from "../../../shared/ownership/verification.ts";
+} from "../../../shared/ownership/prediction/verification.ts";
 import { capitalize, formatCount } from "../../../shared/util/text.ts";
 
 /** The maximum number of differences listed individually. */

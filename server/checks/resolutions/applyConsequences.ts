@@ -4,9 +4,9 @@
  */
 
 import { equalPaths } from "../../../shared/fieldpath/pathElement.ts";
-import { assumeChartValuesAreNew } from "../../../shared/ownership/fields/unpatchedFields.ts";
-import type { Snapshot } from "../../../shared/ownership/snapshot.ts";
-import { getUpToDateLiveObject } from "../../../shared/ownership/snapshot.ts";
+import type { Snapshot } from "../../../shared/ownership/model/snapshot.ts";
+import { getUpToDateLiveObject } from "../../../shared/ownership/model/snapshot.ts";
+import { assumeChartValuesAreNew } from "../../../shared/ownership/prediction/fields/unpatchedFields.ts";
 import { compareByCategory } from "./categories.ts";
 import type { Consequence } from "./consequences.ts";
 import { listConsequences } from "./consequences.ts";

@@ -3,12 +3,12 @@
 import type { FieldPath } from "../../../shared/fieldpath/pathElement.ts";
 import { fieldPath, isAtOrBelow } from "../../../shared/fieldpath/pathElement.ts";
 import { printPath } from "../../../shared/fieldpath/printPath.ts";
-import { judgeDeletion } from "../../../shared/ownership/data/judgeDeletion.ts";
-import { isRetentionKey } from "../../../shared/ownership/data/retention.ts";
-import { isStorageKey } from "../../../shared/ownership/data/storageRequests.ts";
-import { isBookkeepingField, isDeletionProtection, isDeployerMetadata } from "../../../shared/ownership/deployers.ts";
-import type { DifferingField } from "../../../shared/ownership/fields/valueDifferences.ts";
-import type { Snapshot } from "../../../shared/ownership/snapshot.ts";
+import { judgeDeletion } from "../../../shared/ownership/consequences/data/judgeDeletion.ts";
+import { isRetentionKey } from "../../../shared/ownership/consequences/data/retention.ts";
+import { isStorageKey } from "../../../shared/ownership/consequences/data/storageRequests.ts";
+import type { Snapshot } from "../../../shared/ownership/model/snapshot.ts";
+import { isBookkeepingField, isDeletionProtection, isDeployerMetadata } from "../../../shared/ownership/owners/deployers.ts";
+import type { DifferingField } from "../../../shared/ownership/prediction/fields/valueDifferences.ts";
 import { isBuiltInKind } from "../../../shared/schema/bundled.ts";
 import { isSecretData } from "../rules/advice/secrets.ts";
 

@@ -1,6 +1,6 @@
 /** Summarizes the consequences for many objects. What holds for several of them is said once. */
 
-import { formatShortFieldPath } from "../../../shared/ownership/words.ts";
+import { formatShortFieldPath } from "../../../shared/ownership/wording/words.ts";
 import { groupBy } from "../../../shared/util/collections.ts";
 import { formatList } from "../../../shared/util/text.ts";
 import type { ConsequenceCategory } from "./categories.ts";

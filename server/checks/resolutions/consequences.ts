@@ -21,13 +21,13 @@ import {
   withEntry,
 } from "../../../shared/fieldpath/value.ts";
 import type { Range } from "../../../shared/manifest/model.ts";
-import { findNotationDifferences } from "../../../shared/ownership/compareValues.ts";
-import { deletesClaims } from "../../../shared/ownership/data/judgeDeletion.ts";
-import { podTemplatePath, rollsOutTemplateChanges } from "../../../shared/ownership/fields/changedFields.ts";
-import type { DifferingField } from "../../../shared/ownership/fields/valueDifferences.ts";
-import { splitDifference } from "../../../shared/ownership/fields/valueDifferences.ts";
-import type { Snapshot } from "../../../shared/ownership/snapshot.ts";
-import { getUpToDateLiveObject } from "../../../shared/ownership/snapshot.ts";
+import { deletesClaims } from "../../../shared/ownership/consequences/data/judgeDeletion.ts";
+import { findNotationDifferences } from "../../../shared/ownership/model/compareValues.ts";
+import type { Snapshot } from "../../../shared/ownership/model/snapshot.ts";
+import { getUpToDateLiveObject } from "../../../shared/ownership/model/snapshot.ts";
+import { podTemplatePath, rollsOutTemplateChanges } from "../../../shared/ownership/prediction/fields/changedFields.ts";
+import type { DifferingField } from "../../../shared/ownership/prediction/fields/valueDifferences.ts";
+import { splitDifference } from "../../../shared/ownership/prediction/fields/valueDifferences.ts";
 import { isBuiltInKind } from "../../../shared/schema/bundled.ts";
 import type { SchemaType } from "../../../shared/schema/model.ts";
 import type { MapFieldOrListItem } from "../../../shared/typed/atPath.ts";

@@ -9,11 +9,11 @@ import type { FieldPath } from "../../../shared/fieldpath/pathElement.ts";
 import { equalPaths } from "../../../shared/fieldpath/pathElement.ts";
 import type { Value } from "../../../shared/fieldpath/value.ts";
 import { isCollection, isList, isMap } from "../../../shared/fieldpath/value.ts";
-import type { DifferingField } from "../../../shared/ownership/fields/valueDifferences.ts";
-import { getItemDisplayName } from "../../../shared/ownership/text/changeText.ts";
-import { shortenDifferingValues } from "../../../shared/ownership/text/differingText.ts";
-import { formatShortFieldPath, formatShortValue } from "../../../shared/ownership/words.ts";
-import { maxPairedItems, pairItems } from "../../../shared/ownership/writes/threeWayMerge.ts";
+import type { DifferingField } from "../../../shared/ownership/prediction/fields/valueDifferences.ts";
+import { maxPairedItems, pairItems } from "../../../shared/ownership/prediction/history/threeWayMerge.ts";
+import { getItemDisplayName } from "../../../shared/ownership/wording/changeText.ts";
+import { shortenDifferingValues } from "../../../shared/ownership/wording/differingText.ts";
+import { formatShortFieldPath, formatShortValue } from "../../../shared/ownership/wording/words.ts";
 
 /** Such as "changes replicas from 5 to 3", or "changes backends: removes canary; stable.weight from 90 to 100". */
 export function describeDifference({ path, before, after }: DifferingField): string {

@@ -3,10 +3,10 @@
 import { pathsOverlap } from "../../../shared/fieldpath/pathElement.ts";
 import type { Intent } from "../../../shared/intents.ts";
 import type { FieldValueWrite } from "../../../shared/manifest/writeValues.ts";
-import type { Advice } from "../../../shared/ownership/finding.ts";
-import type { Snapshot } from "../../../shared/ownership/snapshot.ts";
-import { formatFieldPaths } from "../../../shared/ownership/text/groupByAncestor.ts";
-import { formatShortFieldPath, formatShortValue } from "../../../shared/ownership/words.ts";
+import type { Advice } from "../../../shared/ownership/model/finding.ts";
+import type { Snapshot } from "../../../shared/ownership/model/snapshot.ts";
+import { formatFieldPaths } from "../../../shared/ownership/wording/groupByAncestor.ts";
+import { formatShortFieldPath, formatShortValue } from "../../../shared/ownership/wording/words.ts";
 import { groupBy } from "../../../shared/util/collections.ts";
 import { capitalize, pluralize } from "../../../shared/util/text.ts";
 import { adviseAddingField, isFromChart } from "../rules/advice/charts.ts";

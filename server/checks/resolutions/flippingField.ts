@@ -5,10 +5,10 @@
 import { equalPaths, type FieldPath } from "../../../shared/fieldpath/pathElement.ts";
 import { emptySet } from "../../../shared/fieldpath/set.ts";
 import { hasChildren } from "../../../shared/fieldpath/value.ts";
-import { listContestedChanges } from "../../../shared/ownership/fields/ownershipChanges.ts";
-import type { FieldConflict } from "../../../shared/ownership/predict.ts";
-import { classifyManager } from "../../../shared/ownership/roles.ts";
-import { getUpToDateLiveObject, type Snapshot } from "../../../shared/ownership/snapshot.ts";
+import { getUpToDateLiveObject, type Snapshot } from "../../../shared/ownership/model/snapshot.ts";
+import { listContestedChanges } from "../../../shared/ownership/owners/ownershipChanges.ts";
+import { classifyManager } from "../../../shared/ownership/owners/roles.ts";
+import type { FieldConflict } from "../../../shared/ownership/prediction/predict.ts";
 import { valueAtPath } from "../../../shared/typed/atPath.ts";
 
 /**

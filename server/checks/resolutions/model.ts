@@ -7,10 +7,10 @@ import type { ManagedFieldsEntry } from "../../../shared/apply/model.ts";
 import type { FieldPath } from "../../../shared/fieldpath/pathElement.ts";
 import type { Intent } from "../../../shared/intents.ts";
 import type { FieldValueWrite } from "../../../shared/manifest/writeValues.ts";
-import type { Authorship } from "../../../shared/ownership/authorship.ts";
-import type { Leftover } from "../../../shared/ownership/fields/leftovers.ts";
-import type { FieldConflict } from "../../../shared/ownership/predict.ts";
-import type { Snapshot } from "../../../shared/ownership/snapshot.ts";
+import type { Snapshot } from "../../../shared/ownership/model/snapshot.ts";
+import type { Leftover } from "../../../shared/ownership/prediction/fields/leftovers.ts";
+import type { Authorship } from "../../../shared/ownership/prediction/history/authorship.ts";
+import type { FieldConflict } from "../../../shared/ownership/prediction/predict.ts";
 
 /** A finding about another manager's field, with the evidence that orders its resolutions. */
 export interface Dispute {

@@ -3,11 +3,11 @@
 import { printPath } from "../../../shared/fieldpath/printPath.ts";
 import { isCollection, stringAt } from "../../../shared/fieldpath/value.ts";
 import { type ContestedField, type Intent, labelIntent, type Offer } from "../../../shared/intents.ts";
-import { hasOwnChange } from "../../../shared/ownership/mergeBase.ts";
-import { getManagerRole } from "../../../shared/ownership/roles.ts";
-import { getUpToDateLiveObject, isSimulated } from "../../../shared/ownership/snapshot.ts";
-import { shortenDifferingValues } from "../../../shared/ownership/text/differingText.ts";
-import { formatOwnerNames } from "../../../shared/ownership/words.ts";
+import { getUpToDateLiveObject, isSimulated } from "../../../shared/ownership/model/snapshot.ts";
+import { getManagerRole } from "../../../shared/ownership/owners/roles.ts";
+import { hasOwnChange } from "../../../shared/ownership/prediction/history/mergeBase.ts";
+import { shortenDifferingValues } from "../../../shared/ownership/wording/differingText.ts";
+import { formatOwnerNames } from "../../../shared/ownership/wording/words.ts";
 import { formatCount } from "../../../shared/util/text.ts";
 import { fitFieldIntoTitle, fitTextIntoTitle } from "../fixes/titles.ts";
 import { isInjectedValue } from "../rules/advice/force.ts";

@@ -8,19 +8,23 @@ import { fieldPath, isAtOrBelow } from "../../../shared/fieldpath/pathElement.ts
 import { isCollection } from "../../../shared/fieldpath/value.ts";
 import type { Intent } from "../../../shared/intents.ts";
 import type { FieldValueWrite } from "../../../shared/manifest/writeValues.ts";
-import { hasItemsToKeep, isNeededForCreation } from "../../../shared/ownership/controllers.ts";
-import { findDroppedFields, isPartialManifest, keepsLiveValueIfOmitted } from "../../../shared/ownership/fields/droppedFields.ts";
-import { findExclusiveFieldPairs } from "../../../shared/ownership/fields/excludedFields.ts";
-import { isFilledByClusterIfOmitted } from "../../../shared/ownership/fields/injectedFields.ts";
-import { getTypicalKind } from "../../../shared/ownership/managers.ts";
-import { isApplyEntryOf } from "../../../shared/ownership/owners.ts";
-import type { FieldConflict } from "../../../shared/ownership/predict.ts";
-import { findContestedField, predict } from "../../../shared/ownership/predict.ts";
-import { classifyManager, getManagerRole, hasDeployedManifest } from "../../../shared/ownership/roles.ts";
-import type { Snapshot } from "../../../shared/ownership/snapshot.ts";
-import { findInvalidFields } from "../../../shared/ownership/validation/invalidFields.ts";
-import { findDefaultOfLiveField } from "../../../shared/ownership/writes/defaults.ts";
-import { isStoredAs } from "../../../shared/ownership/writes/threeWayMerge.ts";
+import { hasItemsToKeep, isNeededForCreation } from "../../../shared/ownership/consequences/controllers.ts";
+import { findDefaultOfLiveField } from "../../../shared/ownership/model/defaults.ts";
+import type { Snapshot } from "../../../shared/ownership/model/snapshot.ts";
+import { getTypicalKind } from "../../../shared/ownership/owners/managers.ts";
+import { isApplyEntryOf } from "../../../shared/ownership/owners/owners.ts";
+import { classifyManager, getManagerRole, hasDeployedManifest } from "../../../shared/ownership/owners/roles.ts";
+import {
+  findDroppedFields,
+  isPartialManifest,
+  keepsLiveValueIfOmitted,
+} from "../../../shared/ownership/prediction/fields/droppedFields.ts";
+import { isFilledByClusterIfOmitted } from "../../../shared/ownership/prediction/fields/injectedFields.ts";
+import { isStoredAs } from "../../../shared/ownership/prediction/history/threeWayMerge.ts";
+import type { FieldConflict } from "../../../shared/ownership/prediction/predict.ts";
+import { findContestedField, predict } from "../../../shared/ownership/prediction/predict.ts";
+import { findExclusiveFieldPairs } from "../../../shared/ownership/refusals/excludedFields.ts";
+import { findInvalidFields } from "../../../shared/ownership/refusals/validation/invalidFields.ts";
 import { getOrCompute, memoize } from "../../../shared/util/collections.ts";
 import { toWrittenPath } from "../fixes/keepLive/writeLiveValue.ts";
 import { keepsLiveValue, withoutManifestFields } from "../fixes/leaveField.ts";

@@ -1,10 +1,10 @@
 /** Turns the steps of proposals into commands and arguments, and into the snapshot that the next apply starts from. */
 
-import { isPartialManifest } from "../../../shared/ownership/fields/droppedFields.ts";
-import type { AdvisedCommand } from "../../../shared/ownership/finding.ts";
-import { toServerSideApplier } from "../../../shared/ownership/migration.ts";
-import type { LiveObject, Snapshot } from "../../../shared/ownership/snapshot.ts";
-import { getServerSideOptionName } from "../../../shared/ownership/writes/clientSideApply.ts";
+import { toServerSideApplier } from "../../../shared/ownership/consequences/migration.ts";
+import type { AdvisedCommand } from "../../../shared/ownership/model/finding.ts";
+import type { LiveObject, Snapshot } from "../../../shared/ownership/model/snapshot.ts";
+import { getServerSideOptionName } from "../../../shared/ownership/prediction/clientSideApply.ts";
+import { isPartialManifest } from "../../../shared/ownership/prediction/fields/droppedFields.ts";
 import { buildLastAppliedRemoval } from "../rules/advice/lastApplied.ts";
 import { getForceOption } from "../rules/advice/tool.ts";
 import { isLiveObjectEffect, simulateCommand } from "../rules/commands/simulateCommand.ts";

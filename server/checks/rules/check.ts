@@ -5,19 +5,19 @@
  */
 
 import { printPath } from "../../../shared/fieldpath/printPath.ts";
-import { listSnapshotsPerApplier } from "../../../shared/ownership/appliers/inferApplier.ts";
-import { composeFindingMessage, type Finding, type FindingStatement } from "../../../shared/ownership/finding.ts";
+import { failsDriftCheck, hasCorrectedDrift } from "../../../shared/ownership/consequences/driftCorrection.ts";
+import { composeFindingMessage, type Finding, type FindingStatement } from "../../../shared/ownership/model/finding.ts";
+import type { Snapshot } from "../../../shared/ownership/model/snapshot.ts";
+import { listSnapshotsPerApplier } from "../../../shared/ownership/owners/appliers/inferApplier.ts";
+import { predict } from "../../../shared/ownership/prediction/predict.ts";
+import { softenFindingForUnknownInputs } from "../../../shared/ownership/prediction/unknownInputs.ts";
+import { getDecisiveSnapshot } from "../../../shared/ownership/refusals/decisiveWrite.ts";
 import {
   findDeployerVersionCaveat,
   findGuessedValuesCaveat,
   findPendingCrdCaveat,
   pendingCrdAdvice,
-} from "../../../shared/ownership/outcome.ts";
-import { predict } from "../../../shared/ownership/predict.ts";
-import type { Snapshot } from "../../../shared/ownership/snapshot.ts";
-import { softenFindingForUnknownInputs } from "../../../shared/ownership/unknownInputs.ts";
-import { getDecisiveSnapshot } from "../../../shared/ownership/writes/decisiveWrite.ts";
-import { failsDriftCheck, hasCorrectedDrift } from "../../../shared/ownership/writes/driftCorrection.ts";
+} from "../../../shared/ownership/refusals/outcome.ts";
 import { memoize } from "../../../shared/util/collections.ts";
 import { adviseOnDispute } from "../resolutions/advice.ts";
 import { findDispute, mayBeDisputed } from "../resolutions/dispute.ts";

@@ -2,8 +2,8 @@
 import { type FieldPath, fieldPath } from "../../../shared/fieldpath/pathElement.ts";
 import { findFieldLocations } from "../../../shared/manifest/locate.ts";
 import { clipToFirstLine, type FieldLocation, type Range } from "../../../shared/manifest/model.ts";
-import type { Finding } from "../../../shared/ownership/finding.ts";
-import type { Snapshot } from "../../../shared/ownership/snapshot.ts";
+import type { Finding } from "../../../shared/ownership/model/finding.ts";
+import type { Snapshot } from "../../../shared/ownership/model/snapshot.ts";
 import type { RuleFinding } from "./rule.ts";
 
 /**

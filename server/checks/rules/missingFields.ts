@@ -2,9 +2,9 @@
 
 import { type FieldPath, pathsOverlap } from "../../../shared/fieldpath/pathElement.ts";
 import { printPath } from "../../../shared/fieldpath/printPath.ts";
-import type { Snapshot } from "../../../shared/ownership/snapshot.ts";
-import { formatFieldPaths, groupByExistingAncestor, type NonEmptyArray } from "../../../shared/ownership/text/groupByAncestor.ts";
-import { listFieldsHelm3MayRemove } from "../../../shared/ownership/unreadRelease.ts";
+import type { Snapshot } from "../../../shared/ownership/model/snapshot.ts";
+import { listFieldsHelm3MayRemove } from "../../../shared/ownership/prediction/unreadRelease.ts";
+import { formatFieldPaths, groupByExistingAncestor, type NonEmptyArray } from "../../../shared/ownership/wording/groupByAncestor.ts";
 import { findExistingPathPrefix } from "../../../shared/typed/atPath.ts";
 import { findDiagnosticRange } from "./locateFinding.ts";
 import type { RuleFinding } from "./rule.ts";

@@ -1,8 +1,8 @@
 import type { FieldPath } from "../../../shared/fieldpath/pathElement.ts";
 import type { Range } from "../../../shared/manifest/model.ts";
-import type { Advice, Finding, FindingStatement, Severity } from "../../../shared/ownership/finding.ts";
-import type { Prediction } from "../../../shared/ownership/predict.ts";
-import type { Snapshot } from "../../../shared/ownership/snapshot.ts";
+import type { Advice, Finding, FindingStatement, Severity } from "../../../shared/ownership/model/finding.ts";
+import type { Snapshot } from "../../../shared/ownership/model/snapshot.ts";
+import type { Prediction } from "../../../shared/ownership/prediction/predict.ts";
 
 /** A check that reports findings under one diagnostic code. Each rule's page in docs/rules is generated from its doc comment. */
 export interface Rule {

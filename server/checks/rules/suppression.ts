@@ -1,6 +1,6 @@
 /** Tells whether the user ignores a finding, in `.field-ownership.yaml` or by a comment. */
 import type { Range } from "../../../shared/manifest/model.ts";
-import type { Snapshot } from "../../../shared/ownership/snapshot.ts";
+import type { Snapshot } from "../../../shared/ownership/model/snapshot.ts";
 
 /** The user's suppressions, with the text that may contain ignore comments. */
 export interface Suppressions extends Pick<Snapshot, "ignores"> {

@@ -2,7 +2,7 @@
 import { decodeManagedFields } from "../../../shared/apply/managedFields.ts";
 import { compareUtf8Strings } from "../../../shared/fieldpath/compare.ts";
 import { stringAt, type Value } from "../../../shared/fieldpath/value.ts";
-import type { LiveSource, ManagerNameSettings } from "../../../shared/ownership/snapshot.ts";
+import type { LiveSource, ManagerNameSettings } from "../../../shared/ownership/model/snapshot.ts";
 import { formatCount } from "../../../shared/util/text.ts";
 import type { MetadataListFailure, ServedApis, ServedKind } from "../../io/cluster/ports.ts";
 import { classifyEntries } from "./entryRoles.ts";

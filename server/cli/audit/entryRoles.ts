@@ -1,7 +1,7 @@
 /** The one place where an audit asks for the roles of managers. */
 import type { ManagedFieldsEntry } from "../../../shared/apply/model.ts";
-import { classifyManager, type ManagerClassification } from "../../../shared/ownership/roles.ts";
-import type { LiveLookupResult, ManagerNameSettings } from "../../../shared/ownership/snapshot.ts";
+import type { LiveLookupResult, ManagerNameSettings } from "../../../shared/ownership/model/snapshot.ts";
+import { classifyManager, type ManagerClassification } from "../../../shared/ownership/owners/roles.ts";
 import { withOwnMemoizedResults } from "../../../shared/util/collections.ts";
 
 export interface ClassifiedEntry extends ManagerClassification {

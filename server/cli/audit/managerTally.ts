@@ -1,7 +1,7 @@
 /** Counts the objects, kinds and roles of each field manager. */
 
 import { compareUtf8Strings } from "../../../shared/fieldpath/compare.ts";
-import type { ManagerRole } from "../../../shared/ownership/roles.ts";
+import type { ManagerRole } from "../../../shared/ownership/owners/roles.ts";
 import { getOrCompute, groupBy } from "../../../shared/util/collections.ts";
 import type { ClassifiedEntry } from "./entryRoles.ts";
 import type { ManagerSummary } from "./model.ts";

@@ -1,5 +1,5 @@
 /** The result of an audit. It holds names, times and field paths, and no value of any object. */
-import type { ManagerRole } from "../../../shared/ownership/roles.ts";
+import type { ManagerRole } from "../../../shared/ownership/owners/roles.ts";
 import type { MetadataListFailure, ServedKind } from "../../io/cluster/ports.ts";
 
 export interface AuditedObject {

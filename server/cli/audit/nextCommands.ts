@@ -1,5 +1,5 @@
 /** The commands to go on with after an audit. They only read, and repeat the flags that chose the cluster and the user. */
-import { composeCommandLine } from "../../../shared/ownership/text/kubectlCommands.ts";
+import { composeCommandLine } from "../../../shared/ownership/wording/kubectlCommands.ts";
 import { isBuiltInKind } from "../../../shared/schema/bundled.ts";
 import { getApiGroup } from "../../../shared/schema/kindNames.ts";
 import type { ClusterOptions } from "../flags/arguments.ts";

@@ -2,8 +2,9 @@
  * An audit's managers as the `roles` of a `.field-ownership.yaml`.
  * Invariant: a detected role is only a comment. A configured role counts as certain, and would turn a guess into a fact.
  */
-import { findConfiguredRole, isConfigurableName } from "../../../shared/ownership/managers.ts";
-import type { ManagerNameSettings } from "../../../shared/ownership/snapshot.ts";
+
+import type { ManagerNameSettings } from "../../../shared/ownership/model/snapshot.ts";
+import { findConfiguredRole, isConfigurableName } from "../../../shared/ownership/owners/managers.ts";
 import { formatCount, formatList, toSanitizedLine } from "../../../shared/util/text.ts";
 import { printSafeJson, sanitizeLine } from "../terminal/printable.ts";
 import type { ManagerSummary } from "./model.ts";

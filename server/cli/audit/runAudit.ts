@@ -1,5 +1,5 @@
 /** Lists the selected kinds and assembles the audit. Invariant: a kind that was not listed to its end is a gap. */
-import type { ManagerNameSettings } from "../../../shared/ownership/snapshot.ts";
+import type { ManagerNameSettings } from "../../../shared/ownership/model/snapshot.ts";
 import { createSemaphore } from "../../io/async/public.ts";
 import type { Cluster, ClusterSurvey, ClusterTarget, MetadataPageHandler, ServedKind } from "../../io/cluster/ports.ts";
 import { type CliEnvironment, exitCodes } from "../model.ts";

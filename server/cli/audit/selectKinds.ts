@@ -1,6 +1,6 @@
 /** Chooses the kinds that an audit lists. */
 
-import { findMostSimilarName } from "../../../shared/ownership/text/nearestName.ts";
+import { findMostSimilarName } from "../../../shared/ownership/wording/nearestName.ts";
 import { getApiGroup, getGroupKind, isNameOfKind } from "../../../shared/schema/kindNames.ts";
 import { formatList } from "../../../shared/util/text.ts";
 import type { ServedApis, ServedKind } from "../../io/cluster/ports.ts";

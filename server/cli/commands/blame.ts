@@ -3,8 +3,8 @@
 import type { ManagedFieldsEntry } from "../../../shared/apply/model.ts";
 import { printPath } from "../../../shared/fieldpath/printPath.ts";
 import { stringAt } from "../../../shared/fieldpath/value.ts";
-import { listEvidentControllers } from "../../../shared/ownership/roleEvidence.ts";
-import { classifyManager } from "../../../shared/ownership/roles.ts";
+import { listEvidentControllers } from "../../../shared/ownership/owners/roleEvidence.ts";
+import { classifyManager } from "../../../shared/ownership/owners/roles.ts";
 import { type LiveObjectWithSchema, listFieldOwners, printLiveObjectWithOwners } from "../../checks/printers/public.ts";
 import { createOutputFlags } from "../flags/flagGroups.ts";
 import { type CliCommand, combineFlags, type FlagGroup, UsageError } from "../flags/flags.ts";

@@ -1,6 +1,6 @@
 /** The `explain-write` command: predicts how a write request would change a live object and its field ownership. */
 
-import { deriveManagerFromUserAgent, type WriteRequest } from "../../../shared/ownership/writes/predictWrite.ts";
+import { deriveManagerFromUserAgent, type WriteRequest } from "../../../shared/ownership/consequences/predictWrite.ts";
 import { parseRequestBody } from "../../unit/queries/public.ts";
 import { failWith } from "../exitCode.ts";
 import type { CheckOptions, ClusterOptions } from "../flags/arguments.ts";

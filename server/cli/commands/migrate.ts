@@ -1,6 +1,6 @@
 /** The `migrate` command: previews the migration to server-side apply, or with `--retire` that from another tool, and prints its commands. */
 
-import { formatObjectKey } from "../../../shared/ownership/words.ts";
+import { formatObjectKey } from "../../../shared/ownership/wording/words.ts";
 import {
   describeUndo,
   formatMigrationPlan,

@@ -5,7 +5,7 @@
  */
 
 import { type Intent, intents } from "../../../shared/intents.ts";
-import { formatObjectKey } from "../../../shared/ownership/words.ts";
+import { formatObjectKey } from "../../../shared/ownership/wording/words.ts";
 import type { ResolutionRequest } from "../../unit/types/public.ts";
 import { chooseExitCode, failWith } from "../exitCode.ts";
 import type { CheckOptions } from "../flags/arguments.ts";

@@ -1,6 +1,6 @@
 /** What `fix --unowned` prints below its diff. */
 
-import { formatObjectKey } from "../../../shared/ownership/words.ts";
+import { formatObjectKey } from "../../../shared/ownership/wording/words.ts";
 import { describeWhatNewClusterLacks } from "../../checks/fixes/public.ts";
 import { composeResolutionTitle } from "../../unit/queries/public.ts";
 import type { FileRewrite } from "../../unit/types/public.ts";

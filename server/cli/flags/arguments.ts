@@ -1,7 +1,7 @@
 /** The option types that the flags shared by the CLI commands are parsed into. */
 
 import type { applyMethods } from "../../../shared/manifest/pathRules.ts";
-import type { Severity } from "../../../shared/ownership/finding.ts";
+import type { Severity } from "../../../shared/ownership/model/finding.ts";
 import type { Impersonation } from "../../io/cluster/config/impersonation.ts";
 import type { HelmCapabilities } from "../../io/cluster/ports.ts";
 import type { FetchPolicy } from "../../io/remoteSources/public.ts";

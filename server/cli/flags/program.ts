@@ -1,6 +1,6 @@
 /** Finds the command that a command line names, and reads its flags. */
 
-import { findMostSimilarName } from "../../../shared/ownership/text/nearestName.ts";
+import { findMostSimilarName } from "../../../shared/ownership/wording/nearestName.ts";
 import { type CliCommand, type CliFlag, isListed, UsageError } from "./flags.ts";
 import { translateHelmSpellings } from "./helmFlags.ts";
 import { formatCommandHelp, formatTopLevelHelp, globalFlags, programName } from "./help.ts";

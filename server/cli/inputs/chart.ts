@@ -3,7 +3,7 @@
 import path from "node:path";
 import { stringAt } from "../../../shared/fieldpath/value.ts";
 import type { HelmRelease } from "../../../shared/manifest/helmMetadata.ts";
-import { kubectlClientSideManager } from "../../../shared/ownership/managerTable.ts";
+import { kubectlClientSideManager } from "../../../shared/ownership/owners/managerTable.ts";
 import { type ConfiguredRelease, createProjectConfigs, parseChartReference } from "../../io/files/public.ts";
 import { type ApplyUnit, createReleaseUnit, findChartFile, type ReleaseRequest } from "../../repository/deployers/public.ts";
 import type { Release } from "../../repository/render/public.ts";

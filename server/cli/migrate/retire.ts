@@ -1,5 +1,5 @@
 /** `migrate --retire`: previews the retirement of former deployers, and gives its command or script, and an undo script. */
-import { formatObjectKey } from "../../../shared/ownership/words.ts";
+import { formatObjectKey } from "../../../shared/ownership/wording/words.ts";
 import { allManagers } from "../../checks/rules/public.ts";
 import {
   formatRetirements,

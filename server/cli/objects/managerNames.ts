@@ -1,7 +1,7 @@
 /** An object named as TYPE/NAME has no file, so the working directory decides which roles and aliases its managers have. */
 import path from "node:path";
-import { toManagerNameSettings } from "../../../shared/ownership/managers.ts";
-import type { ManagerNameSettings } from "../../../shared/ownership/snapshot.ts";
+import type { ManagerNameSettings } from "../../../shared/ownership/model/snapshot.ts";
+import { toManagerNameSettings } from "../../../shared/ownership/owners/managers.ts";
 import { createProjectConfigs, findRepositoryRoot } from "../../io/files/public.ts";
 import type { CliEnvironment } from "../model.ts";
 import { printLine } from "../terminal/printable.ts";

@@ -4,8 +4,8 @@ import { createHash } from "node:crypto";
 import path from "node:path";
 import { printPath } from "../../../shared/fieldpath/printPath.ts";
 import type { Position } from "../../../shared/manifest/lineIndex.ts";
-import { composeMessageWithCommand, type Severity } from "../../../shared/ownership/finding.ts";
-import { formatObjectKey } from "../../../shared/ownership/words.ts";
+import { composeMessageWithCommand, type Severity } from "../../../shared/ownership/model/finding.ts";
+import { formatObjectKey } from "../../../shared/ownership/wording/words.ts";
 import { getDisplayName, toSlashes } from "../../io/files/public.ts";
 import type { NotCheckedReason, SourceLocation } from "../../repository/deployers/public.ts";
 import {

@@ -1,6 +1,6 @@
 /** Groups the findings that have one cause, such as a missing CRD, so that reports for people show each cause once. */
 
-import { oldErrorNote } from "../../../shared/ownership/words.ts";
+import { oldErrorNote } from "../../../shared/ownership/wording/words.ts";
 import { groupBy } from "../../../shared/util/collections.ts";
 import { type FindingOccurrence, listOccurrences } from "../../unit/plan/public.ts";
 import type { Plan, PlanFinding } from "../../unit/types/public.ts";

@@ -6,9 +6,9 @@
 import type { ManagedFieldsEntry, PredictionCertainty } from "../../../shared/apply/model.ts";
 import { printPath } from "../../../shared/fieldpath/printPath.ts";
 import type { Position } from "../../../shared/manifest/lineIndex.ts";
-import type { ChangedBy } from "../../../shared/ownership/authorship.ts";
-import { composeAdviceWithCommand, type Severity } from "../../../shared/ownership/finding.ts";
-import type { Applier, ApplyMethod, LiveLookupResult } from "../../../shared/ownership/snapshot.ts";
+import { composeAdviceWithCommand, type Severity } from "../../../shared/ownership/model/finding.ts";
+import type { Applier, ApplyMethod, LiveLookupResult } from "../../../shared/ownership/model/snapshot.ts";
+import type { ChangedBy } from "../../../shared/ownership/prediction/history/authorship.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";
 import type { ApplyUnit, NotCheckedReason, SourceLocation, UnitDecision } from "../../repository/deployers/public.ts";
 import {

@@ -3,8 +3,8 @@
  * Text from files and clusters appears only as code, where it cannot become markup or a mention.
  */
 
-import { composeAdviceWithCommand, composeFindingHeadline } from "../../../shared/ownership/finding.ts";
-import { formatObjectKey } from "../../../shared/ownership/words.ts";
+import { composeAdviceWithCommand, composeFindingHeadline } from "../../../shared/ownership/model/finding.ts";
+import { formatObjectKey } from "../../../shared/ownership/wording/words.ts";
 import { groupBy } from "../../../shared/util/collections.ts";
 import { formatCount } from "../../../shared/util/text.ts";
 import {

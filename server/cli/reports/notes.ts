@@ -1,7 +1,7 @@
 /** The deduplicated notes that `check` prints on stderr: which field manager it assumed, and what it could not check. */
 
-import type { Applier } from "../../../shared/ownership/snapshot.ts";
-import { describeLikelyApplier, formatObjectKey } from "../../../shared/ownership/words.ts";
+import type { Applier } from "../../../shared/ownership/model/snapshot.ts";
+import { describeLikelyApplier, formatObjectKey } from "../../../shared/ownership/wording/words.ts";
 import { groupBy } from "../../../shared/util/collections.ts";
 import { describeApplier } from "../../checks/printers/public.ts";
 import { unknownKind } from "../../checks/rules/public.ts";

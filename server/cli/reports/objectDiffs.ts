@@ -2,7 +2,7 @@
 
 import { dirname } from "node:path";
 import { printPath } from "../../../shared/fieldpath/printPath.ts";
-import { formatObjectKey } from "../../../shared/ownership/words.ts";
+import { formatObjectKey } from "../../../shared/ownership/wording/words.ts";
 import { listFieldOwners, type PrintedObjectYaml, printBeforeAndAfter } from "../../checks/printers/public.ts";
 import { toSlashes } from "../../io/files/public.ts";
 import { isDeferred, isUncertain } from "../../unit/plan/public.ts";

@@ -8,8 +8,8 @@ import {
   describeAdvisedCommand,
   describeCommandOrPreview,
   type Severity,
-} from "../../../shared/ownership/finding.ts";
-import { formatObjectKey } from "../../../shared/ownership/words.ts";
+} from "../../../shared/ownership/model/finding.ts";
+import { formatObjectKey } from "../../../shared/ownership/wording/words.ts";
 import { findMostCommonString, formatCount } from "../../../shared/util/text.ts";
 import { namespaceMissing, unknownKind } from "../../checks/rules/public.ts";
 import type { SourceLocation } from "../../repository/deployers/public.ts";

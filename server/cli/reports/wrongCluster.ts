@@ -3,7 +3,7 @@
  * verdict therefore stays, but the report is cut short, since most of it would repeat that one cause.
  */
 
-import { composeFindingHeadline } from "../../../shared/ownership/finding.ts";
+import { composeFindingHeadline } from "../../../shared/ownership/model/finding.ts";
 import { groupBy, memoize } from "../../../shared/util/collections.ts";
 import { formatCount, formatList } from "../../../shared/util/text.ts";
 import { namespaceMissing, unknownKind } from "../../checks/rules/public.ts";

@@ -3,7 +3,7 @@
 import { printPath } from "../../../shared/fieldpath/printPath.ts";
 import { type Intent, intents } from "../../../shared/intents.ts";
 import type { ObjectKey } from "../../../shared/manifest/model.ts";
-import type { Finding } from "../../../shared/ownership/finding.ts";
+import type { Finding } from "../../../shared/ownership/model/finding.ts";
 import { isPathNamed } from "../../checks/fixes/public.ts";
 import type { DisputeReport, ObjectFinding, Plan, PlanFinding } from "../../unit/types/public.ts";
 import { requireChoice, UsageError } from "../flags/flags.ts";

@@ -7,8 +7,8 @@
 import { isDeepStrictEqual } from "node:util";
 import { printPath } from "../../../shared/fieldpath/printPath.ts";
 import { labelIntent } from "../../../shared/intents.ts";
-import { composeCommandLine } from "../../../shared/ownership/text/kubectlCommands.ts";
-import { formatObjectKey, formatShortFieldPath } from "../../../shared/ownership/words.ts";
+import { composeCommandLine } from "../../../shared/ownership/wording/kubectlCommands.ts";
+import { formatObjectKey, formatShortFieldPath } from "../../../shared/ownership/wording/words.ts";
 import { groupBy } from "../../../shared/util/collections.ts";
 import { countActions, listFindings, summarize } from "../../unit/plan/public.ts";
 import { summarizeEffects } from "../../unit/queries/public.ts";

@@ -1,7 +1,7 @@
 /** The numbered steps with which a failing `check` ends. */
 
-import { listStepsBeforeCommands } from "../../../shared/ownership/finding.ts";
-import { composeCommandLine } from "../../../shared/ownership/text/kubectlCommands.ts";
+import { listStepsBeforeCommands } from "../../../shared/ownership/model/finding.ts";
+import { composeCommandLine } from "../../../shared/ownership/wording/kubectlCommands.ts";
 import { capitalize, formatCount, formatList, pluralize } from "../../../shared/util/text.ts";
 import { mayBeDisputed } from "../../checks/resolutions/public.ts";
 import { listFindings } from "../../unit/plan/public.ts";

@@ -1,8 +1,8 @@
 /** Words resolutions and recipes for a terminal. */
 
 import { printFlowStyleEntry } from "../../../shared/manifest/printYaml.ts";
-import { composeShortHeadline } from "../../../shared/ownership/finding.ts";
-import { formatObjectKey } from "../../../shared/ownership/words.ts";
+import { composeShortHeadline } from "../../../shared/ownership/model/finding.ts";
+import { formatObjectKey } from "../../../shared/ownership/wording/words.ts";
 import { composeResolutionTitle, describeAuthor, listRemarks } from "../../unit/queries/public.ts";
 import type { Resolution } from "../../unit/types/public.ts";
 import type { DisputedField } from "./choices.ts";

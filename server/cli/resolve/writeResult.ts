@@ -1,7 +1,7 @@
 /** Writes the edits and the patch files of the chosen resolutions, and says what is left to do. */
 
-import type { AdvisedCommand } from "../../../shared/ownership/finding.ts";
-import { listStepsBeforeCommands } from "../../../shared/ownership/finding.ts";
+import type { AdvisedCommand } from "../../../shared/ownership/model/finding.ts";
+import { listStepsBeforeCommands } from "../../../shared/ownership/model/finding.ts";
 import { capitalize, formatCount, formatList, pluralize } from "../../../shared/util/text.ts";
 import type { PastableCommand } from "../../commit/migrate/public.ts";
 import { writeCommandFiles } from "../../commit/migrate/public.ts";

@@ -1,6 +1,6 @@
 /** Records what a cluster answers while a plan is made. Secret values are masked before they are kept, and their digests left out. */
 import type { Value } from "../../../shared/fieldpath/value.ts";
-import { maskSecret } from "../../../shared/ownership/secrets.ts";
+import { maskSecret } from "../../../shared/ownership/model/secrets.ts";
 import { findBundledKind } from "../../../shared/schema/bundled.ts";
 import type { Atom, SchemaType, TypeRef } from "../../../shared/schema/model.ts";
 import type { Cluster, ClusterTarget } from "../../io/cluster/ports.ts";

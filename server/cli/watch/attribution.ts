@@ -15,9 +15,9 @@ import {
   recursiveDifference,
 } from "../../../shared/fieldpath/set.ts";
 import { stringAt } from "../../../shared/fieldpath/value.ts";
-import { diffOwnership, type OwnerFieldDiff } from "../../../shared/ownership/fields/ownershipChanges.ts";
-import { type DifferingField, splitDifference } from "../../../shared/ownership/fields/valueDifferences.ts";
-import type { LiveObject } from "../../../shared/ownership/snapshot.ts";
+import type { LiveObject } from "../../../shared/ownership/model/snapshot.ts";
+import { diffOwnership, type OwnerFieldDiff } from "../../../shared/ownership/owners/ownershipChanges.ts";
+import { type DifferingField, splitDifference } from "../../../shared/ownership/prediction/fields/valueDifferences.ts";
 import type { SchemaType } from "../../../shared/schema/model.ts";
 import { toStoredEntries } from "../../checks/printers/public.ts";
 

@@ -2,8 +2,8 @@
 import type { FieldPath } from "../../../shared/fieldpath/pathElement.ts";
 import { printPath } from "../../../shared/fieldpath/printPath.ts";
 import { isCollection, type Value } from "../../../shared/fieldpath/value.ts";
-import { describeMaskTokens } from "../../../shared/ownership/secrets.ts";
-import { describeWriteMethod, formatShortValue } from "../../../shared/ownership/words.ts";
+import { describeMaskTokens } from "../../../shared/ownership/model/secrets.ts";
+import { describeWriteMethod, formatShortValue } from "../../../shared/ownership/wording/words.ts";
 import { formatCount, formatList } from "../../../shared/util/text.ts";
 import type { Manager, OwnerChange, ValueChange } from "./attribution.ts";
 import type { Fight } from "./fights.ts";

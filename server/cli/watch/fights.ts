@@ -7,8 +7,8 @@ import { printJson, sortKeysRecursively } from "../../../shared/fieldpath/json.t
 import { type FieldPath, fieldPath, isAtOrBelow } from "../../../shared/fieldpath/pathElement.ts";
 import { printPath } from "../../../shared/fieldpath/printPath.ts";
 import type { Value } from "../../../shared/fieldpath/value.ts";
-import { isContested, updateOwnershipHistory } from "../../../shared/ownership/fields/ownershipChanges.ts";
-import type { LiveObject, OwnershipChange } from "../../../shared/ownership/snapshot.ts";
+import type { LiveObject, OwnershipChange } from "../../../shared/ownership/model/snapshot.ts";
+import { isContested, updateOwnershipHistory } from "../../../shared/ownership/owners/ownershipChanges.ts";
 import { LRUCache } from "../../io/caching/lruCache.ts";
 import { hashWithProcessKey } from "../../io/files/processDigest.ts";
 import type { Manager, ValueChange } from "./attribution.ts";

@@ -3,8 +3,8 @@
  * Invariant: it keeps only the last version, whose Secret values are masked.
  */
 
-import type { LiveLookupResult } from "../../../shared/ownership/snapshot.ts";
-import { getUid } from "../../../shared/ownership/text/kubectlCommands.ts";
+import type { LiveLookupResult } from "../../../shared/ownership/model/snapshot.ts";
+import { getUid } from "../../../shared/ownership/wording/kubectlCommands.ts";
 import type { SchemaType } from "../../../shared/schema/model.ts";
 import type { ObjectReadResult } from "../../io/cluster/ports.ts";
 import { decodeClusterAnswer, hasOlderResourceVersion, isSameAnswer } from "../../unit/liveState/public.ts";

@@ -1,6 +1,6 @@
 /** `blame --watch`: prints the events of live objects on stdout, and the state of the connection on stderr. */
 import { stringAt } from "../../../shared/fieldpath/value.ts";
-import { formatObjectKey } from "../../../shared/ownership/words.ts";
+import { formatObjectKey } from "../../../shared/ownership/wording/words.ts";
 import type { LiveObjectWithSchema } from "../../checks/printers/public.ts";
 import { type ClusterTarget, maxWatches, type ObjectKey, type WatchListener } from "../../io/cluster/ports.ts";
 import { failWith } from "../exitCode.ts";

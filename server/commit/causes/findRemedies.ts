@@ -1,8 +1,8 @@
 /** Finds the edits that prevent a loss of data: the undo of its cause, and what the deployer needs to keep the data. */
 
 import { stringAt } from "../../../shared/fieldpath/value.ts";
-import type { ObjectName } from "../../../shared/ownership/finding.ts";
-import { formatObjectKey } from "../../../shared/ownership/words.ts";
+import type { ObjectName } from "../../../shared/ownership/model/finding.ts";
+import { formatObjectKey } from "../../../shared/ownership/wording/words.ts";
 import { getOrCompute, memoize } from "../../../shared/util/collections.ts";
 import { losesClaims } from "../../checks/rules/public.ts";
 import { isWithin } from "../../io/files/public.ts";

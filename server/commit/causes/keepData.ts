@@ -4,8 +4,8 @@ import { stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.t
 import { applyEdits } from "../../../shared/manifest/applyEdits.ts";
 import { endOfLine, startOfLine } from "../../../shared/manifest/lineIndex.ts";
 import { setValueInYamlText } from "../../../shared/manifest/setValue.ts";
-import type { Protection } from "../../../shared/ownership/applyPolicy.ts";
-import type { ObjectName } from "../../../shared/ownership/finding.ts";
+import type { Protection } from "../../../shared/ownership/model/applyPolicy.ts";
+import type { ObjectName } from "../../../shared/ownership/model/finding.ts";
 import type { SourceLocation } from "../../repository/deployers/public.ts";
 import { type LocatedValue, locateValue } from "../../repository/render/public.ts";
 import type { FixStep, KeepRemedy } from "../../unit/types/public.ts";

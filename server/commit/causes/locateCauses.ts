@@ -1,6 +1,6 @@
 import { equalValues } from "../../../shared/fieldpath/compare.ts";
 import { stringAt, valueAt } from "../../../shared/fieldpath/value.ts";
-import { formatObjectKey } from "../../../shared/ownership/words.ts";
+import { formatObjectKey } from "../../../shared/ownership/wording/words.ts";
 import { memoize } from "../../../shared/util/collections.ts";
 import { hasIgnoreComment, predecessorCollision, removesObject } from "../../checks/rules/public.ts";
 import { readTextFile } from "../../io/files/public.ts";

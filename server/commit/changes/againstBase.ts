@@ -3,7 +3,7 @@
  * were there before the change.
  */
 
-import { formatObjectKey } from "../../../shared/ownership/words.ts";
+import { formatObjectKey } from "../../../shared/ownership/wording/words.ts";
 import { getOrCompute, memoize } from "../../../shared/util/collections.ts";
 import { projectConfigName, toWorkingTreePath } from "../../io/files/public.ts";
 import { type ApplyUnit, describeController, getRepositoryRelativeName, indexObjectKeys } from "../../repository/deployers/public.ts";

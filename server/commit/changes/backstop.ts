@@ -6,7 +6,7 @@
 
 import { stringAt } from "../../../shared/fieldpath/value.ts";
 import { readHookEvents } from "../../../shared/manifest/helmMetadata.ts";
-import { formatObjectKey } from "../../../shared/ownership/words.ts";
+import { formatObjectKey } from "../../../shared/ownership/wording/words.ts";
 import { groupBy } from "../../../shared/util/collections.ts";
 import { formatList, pluralize } from "../../../shared/util/text.ts";
 import { ignoredEdit } from "../../checks/rules/public.ts";

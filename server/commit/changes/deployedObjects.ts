@@ -1,7 +1,7 @@
 /** Lists what one revision of a unit deploys, as far as its files tell: the rendered objects, and the written ones that the build lacks. */
 
 import { mergeValues, stringAt, type Value } from "../../../shared/fieldpath/value.ts";
-import { describeHelmOrArgoHook } from "../../../shared/ownership/deployers.ts";
+import { describeHelmOrArgoHook } from "../../../shared/ownership/owners/deployers.ts";
 import { groupBy } from "../../../shared/util/collections.ts";
 import { uniqueById } from "../../repository/catalog/public.ts";
 import { type ApplyUnit, isSyncHook } from "../../repository/deployers/public.ts";

@@ -8,7 +8,7 @@ import type { GapCause } from "../../../shared/manifest/gapCause.ts";
 import { readDocumentsAsKubectl } from "../../../shared/manifest/kubectlValues.ts";
 import { readObjectKey } from "../../../shared/manifest/objectKey.ts";
 import { maxDocumentLength } from "../../../shared/manifest/parseDocument.ts";
-import { maskSecret } from "../../../shared/ownership/secrets.ts";
+import { maskSecret } from "../../../shared/ownership/model/secrets.ts";
 import { findBundledKind } from "../../../shared/schema/bundled.ts";
 import { getOrCompute, groupBy } from "../../../shared/util/collections.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";

@@ -3,7 +3,7 @@
  * look like an update, and its edit would be compared with another file.
  */
 
-import { formatObjectKey } from "../../../shared/ownership/words.ts";
+import { formatObjectKey } from "../../../shared/ownership/wording/words.ts";
 import { groupBy } from "../../../shared/util/collections.ts";
 import { formatList } from "../../../shared/util/text.ts";
 import { sameObjectTwice } from "../../checks/rules/public.ts";

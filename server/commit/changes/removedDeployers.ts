@@ -6,9 +6,9 @@
 import { asMap, type Value, withEntry } from "../../../shared/fieldpath/value.ts";
 import { readDocumentsAsKubectl } from "../../../shared/manifest/kubectlValues.ts";
 import { readObjectKey } from "../../../shared/manifest/objectKey.ts";
-import type { PrunedObject } from "../../../shared/ownership/applyPolicy.ts";
-import type { DataFate } from "../../../shared/ownership/data/model.ts";
-import { formatObjectKey } from "../../../shared/ownership/words.ts";
+import type { PrunedObject } from "../../../shared/ownership/model/applyPolicy.ts";
+import type { DataFate } from "../../../shared/ownership/model/data.ts";
+import { formatObjectKey } from "../../../shared/ownership/wording/words.ts";
 import { deletionLosesData } from "../../checks/rules/public.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";
 import { formatKindAndName, isWithin, toWorkingTreePath } from "../../io/files/public.ts";

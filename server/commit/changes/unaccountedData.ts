@@ -6,7 +6,7 @@
 
 import { stringAt, type Value } from "../../../shared/fieldpath/value.ts";
 import type { GapCause } from "../../../shared/manifest/gapCause.ts";
-import type { DataFate } from "../../../shared/ownership/data/model.ts";
+import type { DataFate } from "../../../shared/ownership/model/data.ts";
 import { memoize } from "../../../shared/util/collections.ts";
 import { deletionLosesData, findAbandonedClaims } from "../../checks/rules/public.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";

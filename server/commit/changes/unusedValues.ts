@@ -5,7 +5,7 @@
 
 import { printJson } from "../../../shared/fieldpath/json.ts";
 import { isMap } from "../../../shared/fieldpath/value.ts";
-import { findMostSimilarName } from "../../../shared/ownership/text/nearestName.ts";
+import { findMostSimilarName } from "../../../shared/ownership/wording/nearestName.ts";
 import { memoize } from "../../../shared/util/collections.ts";
 import { unusedValue } from "../../checks/rules/public.ts";
 import type { RenderedUnit } from "../../repository/catalog/public.ts";

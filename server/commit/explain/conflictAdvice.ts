@@ -1,8 +1,8 @@
 /** Advises on a field conflict from the error text alone, by the role of the manager that owns the field. */
 
 import type { ManagerIdentity } from "../../../shared/apply/model.ts";
-import { helmManager } from "../../../shared/ownership/managerTable.ts";
-import { classifyManager } from "../../../shared/ownership/roles.ts";
+import { helmManager } from "../../../shared/ownership/owners/managerTable.ts";
+import { classifyManager } from "../../../shared/ownership/owners/roles.ts";
 import { capitalize } from "../../../shared/util/text.ts";
 import { adviseOnManualEdit, composeRetireCommand, hasPlatformOptOut } from "../../checks/rules/public.ts";
 import type { FailedCommand } from "./failedCommand.ts";

@@ -2,7 +2,7 @@
  * Explains the apply errors in a tool's output: the conflicting field manager, what to do, and the source lines that each error refers to.
  */
 import type { ManagerIdentity } from "../../../shared/apply/model.ts";
-import { getManagerDisplayName } from "../../../shared/ownership/managers.ts";
+import { getManagerDisplayName } from "../../../shared/ownership/owners/managers.ts";
 import type { ExplainedError } from "../../../shared/protocol/explain.ts";
 import { toSanitizedLine } from "../../../shared/util/text.ts";
 import { existingHook } from "../../checks/rules/public.ts";

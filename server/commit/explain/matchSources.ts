@@ -3,8 +3,8 @@ import { type FieldPath, isAtOrBelow } from "../../../shared/fieldpath/pathEleme
 import { printPath, printPathElement } from "../../../shared/fieldpath/printPath.ts";
 import { has } from "../../../shared/fieldpath/set.ts";
 import type { Value } from "../../../shared/fieldpath/value.ts";
-import { composeAdviceWithCommand, describeCommandOrPreview } from "../../../shared/ownership/finding.ts";
-import { formatObjectKey } from "../../../shared/ownership/words.ts";
+import { composeAdviceWithCommand, describeCommandOrPreview } from "../../../shared/ownership/model/finding.ts";
+import { formatObjectKey } from "../../../shared/ownership/wording/words.ts";
 import type { ApplyErrorSourceLocation } from "../../../shared/protocol/explain.ts";
 import { findBundledKindByName, isNameOfKind } from "../../../shared/schema/kindNames.ts";
 import type { SchemaType } from "../../../shared/schema/model.ts";

@@ -7,8 +7,8 @@ import path from "node:path";
 import { kubectlManager } from "../../../shared/apply/lastApplied.ts";
 import { valueAt } from "../../../shared/fieldpath/value.ts";
 import { readReleaseAnnotations } from "../../../shared/manifest/helmMetadata.ts";
-import { helmManager } from "../../../shared/ownership/managerTable.ts";
-import type { Snapshot } from "../../../shared/ownership/snapshot.ts";
+import type { Snapshot } from "../../../shared/ownership/model/snapshot.ts";
+import { helmManager } from "../../../shared/ownership/owners/managerTable.ts";
 import {
   composeApplyCommand,
   composeCommandLine,
@@ -16,7 +16,7 @@ import {
   findCommonKubectlTarget,
   toKubectlObjectTarget,
   toPatchCommand,
-} from "../../../shared/ownership/text/kubectlCommands.ts";
+} from "../../../shared/ownership/wording/kubectlCommands.ts";
 import { findMigrationAdvice } from "../../repository/deployers/public.ts";
 import type { RenderedHelmRelease } from "../../unit/types/public.ts";
 import { type PatchFile, toPatchFile } from "./patchFiles.ts";

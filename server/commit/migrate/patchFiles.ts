@@ -5,8 +5,8 @@
 import { createHash } from "node:crypto";
 import { mkdir } from "node:fs/promises";
 import path from "node:path";
-import type { AdvisedCommand, PatchCommand } from "../../../shared/ownership/finding.ts";
-import { composeCommandLine } from "../../../shared/ownership/text/kubectlCommands.ts";
+import type { AdvisedCommand, PatchCommand } from "../../../shared/ownership/model/finding.ts";
+import { composeCommandLine } from "../../../shared/ownership/wording/kubectlCommands.ts";
 import { escapeInvisibleCharacters } from "../../checks/printers/public.ts";
 import { type WriteProblem, writeNewFile } from "./newFile.ts";
 

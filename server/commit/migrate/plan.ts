@@ -10,10 +10,10 @@ import {
   type MigrationProblem,
   predictMigration,
   type ServerSideMigration,
-} from "../../../shared/ownership/migration.ts";
-import { getFinalApplyOutcome } from "../../../shared/ownership/outcome.ts";
-import type { Snapshot } from "../../../shared/ownership/snapshot.ts";
-import { formatObjectKey } from "../../../shared/ownership/words.ts";
+} from "../../../shared/ownership/consequences/migration.ts";
+import type { Snapshot } from "../../../shared/ownership/model/snapshot.ts";
+import { getFinalApplyOutcome } from "../../../shared/ownership/refusals/outcome.ts";
+import { formatObjectKey } from "../../../shared/ownership/wording/words.ts";
 import { groupBy } from "../../../shared/util/collections.ts";
 import { formatCount, pluralize, toSanitizedLine } from "../../../shared/util/text.ts";
 import { describeMigrationEffects } from "../../checks/printers/public.ts";

@@ -1,6 +1,6 @@
 /** Writes the patches of a retirement, its undo script and, for several objects or on request, its script. */
 import path from "node:path";
-import type { PatchCommand } from "../../../shared/ownership/finding.ts";
+import type { PatchCommand } from "../../../shared/ownership/model/finding.ts";
 import type { WriteProblem } from "./newFile.ts";
 import { composePatchFileLine, toPatchFile, toUndoFile, writePatchFiles } from "./patchFiles.ts";
 import { composeScriptLine, writeScript } from "./scripts.ts";

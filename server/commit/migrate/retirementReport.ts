@@ -1,6 +1,6 @@
 /** Formats the preview of a retirement: the verdict, a summary of what the objects have in common, and each object. */
 
-import { formatObjectKey } from "../../../shared/ownership/words.ts";
+import { formatObjectKey } from "../../../shared/ownership/wording/words.ts";
 import { groupBy } from "../../../shared/util/collections.ts";
 import { formatCount, formatList, toSanitizedLine } from "../../../shared/util/text.ts";
 import { summarizeConsequences } from "../../checks/resolutions/public.ts";

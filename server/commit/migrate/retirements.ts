@@ -1,12 +1,12 @@
 /** Plans the retirement of former deployers for many objects: what it does to each, its commands, and those that undo it. Nothing is run. */
 import type { ManagedFieldsEntry } from "../../../shared/apply/model.ts";
 import { printPath } from "../../../shared/fieldpath/printPath.ts";
-import type { PatchCommand } from "../../../shared/ownership/finding.ts";
-import { getManagerDisplayName } from "../../../shared/ownership/managers.ts";
-import { getManagerRole } from "../../../shared/ownership/roles.ts";
-import type { Snapshot } from "../../../shared/ownership/snapshot.ts";
-import { buildPatchCommand, toPatchCommand } from "../../../shared/ownership/text/kubectlCommands.ts";
-import { describeUnknownApplier } from "../../../shared/ownership/words.ts";
+import type { PatchCommand } from "../../../shared/ownership/model/finding.ts";
+import type { Snapshot } from "../../../shared/ownership/model/snapshot.ts";
+import { getManagerDisplayName } from "../../../shared/ownership/owners/managers.ts";
+import { getManagerRole } from "../../../shared/ownership/owners/roles.ts";
+import { buildPatchCommand, toPatchCommand } from "../../../shared/ownership/wording/kubectlCommands.ts";
+import { describeUnknownApplier } from "../../../shared/ownership/wording/words.ts";
 import { toSanitizedLine } from "../../../shared/util/text.ts";
 import type { Consequence } from "../../checks/resolutions/public.ts";
 import {

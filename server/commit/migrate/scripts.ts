@@ -3,8 +3,8 @@
  * Invariant: one object that is refused does not stop the others, but is named and fails the script.
  */
 import path from "node:path";
-import { composeCommandLine } from "../../../shared/ownership/text/kubectlCommands.ts";
-import { formatObjectKey } from "../../../shared/ownership/words.ts";
+import { composeCommandLine } from "../../../shared/ownership/wording/kubectlCommands.ts";
+import { formatObjectKey } from "../../../shared/ownership/wording/words.ts";
 import { type WriteProblem, writeNewFile } from "./newFile.ts";
 import { type PatchFile, writePatchFiles } from "./patchFiles.ts";
 

@@ -4,7 +4,7 @@
  * as present.
  */
 
-import { isOperated, type Offer, type Target } from "../../../shared/ownership/references.ts";
+import { isOperated, type Offer, type Target } from "../../../shared/ownership/refusals/references.ts";
 import { groupBy } from "../../../shared/util/collections.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";
 import { type ApplyUnit, describeController } from "../../repository/deployers/public.ts";

@@ -14,7 +14,7 @@
  * once per prediction.
  *
  * References are resolved last, for all units (`brokenReferences.ts`). Each prediction keeps what its objects need and
- * offer as `links`, by the table in `shared/ownership/references.ts`. What the order within one unit breaks is part of
+ * offer as `links`, by the table in `shared/ownership/refusals/references.ts`. What the order within one unit breaks is part of
  * that unit's prediction (`unit/plan/relateObjects.ts`).
  */
 

@@ -1,4 +1,4 @@
-import { formatObjectKey } from "../../../shared/ownership/words.ts";
+import { formatObjectKey } from "../../../shared/ownership/wording/words.ts";
 import { getGroupKind } from "../../../shared/schema/kindNames.ts";
 import { namespaceMissing, unknownKind } from "../../checks/rules/public.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";

@@ -6,7 +6,7 @@
  */
 
 import { type Value, valueAt } from "../../../shared/fieldpath/value.ts";
-import { formatObjectKey } from "../../../shared/ownership/words.ts";
+import { formatObjectKey } from "../../../shared/ownership/wording/words.ts";
 import { removesObject } from "../../checks/rules/public.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";
 import {

@@ -2,7 +2,7 @@
  * Decides what happens to an object that moves from one unit to another, which depends on the order in which they run.
  */
 
-import { formatObjectKey } from "../../../shared/ownership/words.ts";
+import { formatObjectKey } from "../../../shared/ownership/wording/words.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";
 import { findDeployer, getObjectId, type ObjectId, startsNothing } from "../../repository/deployers/public.ts";
 import { isCertainFailure, isDeferred, willUnitFail } from "../../unit/plan/public.ts";

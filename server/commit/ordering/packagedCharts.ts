@@ -3,7 +3,7 @@
  * prediction shows those of the working tree. Whether the two differ is found by predicting the release with its spec in the cluster.
  */
 
-import { formatObjectKey } from "../../../shared/ownership/words.ts";
+import { formatObjectKey } from "../../../shared/ownership/wording/words.ts";
 import { formatList } from "../../../shared/util/text.ts";
 import { deferredApply } from "../../checks/rules/public.ts";
 import { getObjectId } from "../../repository/deployers/public.ts";

@@ -7,8 +7,8 @@ import {
   isPodPolicy,
   type PodPolicyChange,
   toPodPolicyChange,
-} from "../../../shared/ownership/admission/model.ts";
-import { enforceLabel } from "../../../shared/ownership/admission/podSecurity.ts";
+} from "../../../shared/ownership/model/admission.ts";
+import { enforceLabel } from "../../../shared/ownership/refusals/admission/podSecurity.ts";
 import { readCrdKindNames } from "../../../shared/schema/fromCrd.ts";
 import { memoize } from "../../../shared/util/collections.ts";
 import { namespaceMissing, unknownKind } from "../../checks/rules/public.ts";

@@ -3,9 +3,9 @@
 import { computeSpanningEdit } from "../../../shared/manifest/applyEdits.ts";
 import type { TextEdit } from "../../../shared/manifest/model.ts";
 import { parseYamlDocumentAt, setValueInYamlText, valueAtKeyPath } from "../../../shared/manifest/setValue.ts";
-import type { Offer, Target } from "../../../shared/ownership/references.ts";
-import { findMostSimilarName } from "../../../shared/ownership/text/nearestName.ts";
-import { formatObjectKey } from "../../../shared/ownership/words.ts";
+import type { Offer, Target } from "../../../shared/ownership/refusals/references.ts";
+import { findMostSimilarName } from "../../../shared/ownership/wording/nearestName.ts";
+import { formatObjectKey } from "../../../shared/ownership/wording/words.ts";
 import { getOrCompute, groupBy } from "../../../shared/util/collections.ts";
 import { formatList, pluralize } from "../../../shared/util/text.ts";
 import { brokenReference, consequenceByUser, describeTarget } from "../../checks/rules/public.ts";

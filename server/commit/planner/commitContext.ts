@@ -1,7 +1,7 @@
 /** Implements `CommitContext`: the reads of the cluster and the repository that `runCommit` needs. */
 import { valueAt } from "../../../shared/fieldpath/value.ts";
 import { readObjectKey } from "../../../shared/manifest/objectKey.ts";
-import { getUpToDateLiveObject } from "../../../shared/ownership/snapshot.ts";
+import { getUpToDateLiveObject } from "../../../shared/ownership/model/snapshot.ts";
 import type { PlanningSession } from "../../unit/types/public.ts";
 import type { CommitContext } from "../ordering/model.ts";
 import type { UnitSelection } from "../selection/selectUnits.ts";

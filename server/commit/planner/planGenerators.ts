@@ -4,7 +4,7 @@
  */
 
 import { fromPlainJson, stringAt, type Value } from "../../../shared/fieldpath/value.ts";
-import { formatObjectKey } from "../../../shared/ownership/words.ts";
+import { formatObjectKey } from "../../../shared/ownership/wording/words.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";
 import { type DeployerObjectInFile, listDeployerObjects } from "../../repository/catalog/public.ts";
 import { type ApplyUnit, findGeneration, isGenerator } from "../../repository/deployers/public.ts";

@@ -1,7 +1,7 @@
 /** Implements `ReferenceContext`: finds the units outside the run that may provide or refer to the same objects. */
 
 import { readObjectKey } from "../../../shared/manifest/objectKey.ts";
-import type { Target } from "../../../shared/ownership/references.ts";
+import type { Target } from "../../../shared/ownership/refusals/references.ts";
 import { groupBy } from "../../../shared/util/collections.ts";
 import { generatedSourceKind } from "../../io/files/public.ts";
 import type { ApplyUnit } from "../../repository/deployers/public.ts";

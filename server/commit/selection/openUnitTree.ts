@@ -2,7 +2,7 @@
 
 import path from "node:path";
 import { readObjectKey } from "../../../shared/manifest/objectKey.ts";
-import { isPodPolicy, toPodPolicyChange } from "../../../shared/ownership/admission/model.ts";
+import { isPodPolicy, toPodPolicyChange } from "../../../shared/ownership/model/admission.ts";
 import type { Cluster } from "../../io/cluster/ports.ts";
 import type { Revision } from "../../io/files/public.ts";
 import { getUnitEntryFile, type Workspace } from "../../repository/catalog/public.ts";

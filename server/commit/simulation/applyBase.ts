@@ -10,11 +10,11 @@ import { asMap, fromPlainJson, isMap, mergeValues, stringAt, type Value, valueAt
 import { hookAnnotation } from "../../../shared/manifest/helmMetadata.ts";
 import { readDocumentsAsKubectl } from "../../../shared/manifest/kubectlValues.ts";
 import { readObjectKey } from "../../../shared/manifest/objectKey.ts";
-import { inferApplierForFirstApply } from "../../../shared/ownership/appliers/inferApplier.ts";
-import { predictStoredObject } from "../../../shared/ownership/comparison/storedObject.ts";
-import { isExternalSecret } from "../../../shared/ownership/externalSecrets.ts";
-import { maskSecret } from "../../../shared/ownership/secrets.ts";
-import type { Snapshot } from "../../../shared/ownership/snapshot.ts";
+import { predictStoredObject } from "../../../shared/ownership/consequences/comparison/storedObject.ts";
+import { isExternalSecret } from "../../../shared/ownership/consequences/externalSecrets.ts";
+import { maskSecret } from "../../../shared/ownership/model/secrets.ts";
+import type { Snapshot } from "../../../shared/ownership/model/snapshot.ts";
+import { inferApplierForFirstApply } from "../../../shared/ownership/owners/appliers/inferApplier.ts";
 import type { ObjectKey, StoredRelease } from "../../io/cluster/ports.ts";
 import { hashWithProcessKey } from "../../io/files/processDigest.ts";
 import type { RenderedUnit } from "../../repository/catalog/public.ts";

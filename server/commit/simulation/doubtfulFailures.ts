@@ -2,7 +2,7 @@
  * Without a cluster, nothing proves that a unit is applied. Where that is in doubt, its failure is a warning: "will fail if it is
  * deployed".
  */
-import { rewordFinding } from "../../../shared/ownership/finding.ts";
+import { rewordFinding } from "../../../shared/ownership/model/finding.ts";
 import { undeployedFile } from "../../checks/rules/public.ts";
 import { isUnitFailure } from "../../unit/plan/public.ts";
 import type { Gap, Plan, PlanFinding, PlannedObject, PredictedUnit } from "../../unit/types/public.ts";

@@ -1,5 +1,5 @@
 /** The base cannot show whether a Job that has run still exists. If it is gone, an edit creates it again instead of failing. */
-import { rewordFinding } from "../../../shared/ownership/finding.ts";
+import { rewordFinding } from "../../../shared/ownership/model/finding.ts";
 import { deletedJobCondition } from "../../checks/rules/public.ts";
 import type { PlannedObject, PredictedUnit } from "../../unit/types/public.ts";
 

@@ -5,7 +5,7 @@
  */
 
 import type { ContestedField, Offer } from "../../../shared/intents.ts";
-import type { Finding } from "../../../shared/ownership/finding.ts";
+import type { Finding } from "../../../shared/ownership/model/finding.ts";
 import type { ReviewFocus } from "../../../shared/protocol/review.ts";
 import { LRUCache } from "../../io/caching/lruCache.ts";
 import type { TriedField } from "../../unit/queries/public.ts";

@@ -11,7 +11,7 @@ import {
 } from "vscode-languageserver";
 import type { TextDocument } from "vscode-languageserver-textdocument";
 import { type StatusBarParams, type StatusBarState, statusNotification } from "../../../shared/messages.ts";
-import { composeMessageWithCommand } from "../../../shared/ownership/finding.ts";
+import { composeMessageWithCommand } from "../../../shared/ownership/model/finding.ts";
 import { groupBy } from "../../../shared/util/collections.ts";
 import { limitInformationFindings } from "../../checks/printers/public.ts";
 import { formatStackWithoutMessage } from "../../io/process/safeStack.ts";

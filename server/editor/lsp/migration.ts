@@ -2,8 +2,8 @@
 
 import path from "node:path";
 import type { LiveObjectUnavailable, MigrateFilesParams, MigrateFilesResponse } from "../../../shared/messages.ts";
-import { predictMigration } from "../../../shared/ownership/migration.ts";
-import type { Snapshot } from "../../../shared/ownership/snapshot.ts";
+import { predictMigration } from "../../../shared/ownership/consequences/migration.ts";
+import type { Snapshot } from "../../../shared/ownership/model/snapshot.ts";
 import { replaceUnsafeCharacters } from "../../../shared/util/text.ts";
 import { buildMigrationDiff } from "../../checks/printers/public.ts";
 import {

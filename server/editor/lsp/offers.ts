@@ -3,7 +3,7 @@
 import type { CodeLens, Command } from "vscode-languageserver";
 import type { TextDocument } from "vscode-languageserver-textdocument";
 import { formatOfferLabel, labelIntent, type Offer } from "../../../shared/intents.ts";
-import { composeFindingMessage, type Finding } from "../../../shared/ownership/finding.ts";
+import { composeFindingMessage, type Finding } from "../../../shared/ownership/model/finding.ts";
 import {
   compareFieldCommand,
   type FieldParams,

@@ -26,7 +26,7 @@ import {
   type ProjectConfigEditsResponse,
   previewFixesCommand,
 } from "../../../shared/messages.ts";
-import type { Severity } from "../../../shared/ownership/finding.ts";
+import type { Severity } from "../../../shared/ownership/model/finding.ts";
 import { type EditedFile, saveEditedCommand } from "../../../shared/protocol/review.ts";
 import { toSanitizedLine } from "../../../shared/util/text.ts";
 import { buildWriteDiff } from "../../checks/printers/public.ts";

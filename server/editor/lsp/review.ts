@@ -3,7 +3,7 @@
 import { createHash } from "node:crypto";
 import path from "node:path";
 import { printPath } from "../../../shared/fieldpath/printPath.ts";
-import { formatObjectKey } from "../../../shared/ownership/words.ts";
+import { formatObjectKey } from "../../../shared/ownership/wording/words.ts";
 import {
   acceptReviewRequest,
   compareFieldRequest,

@@ -2,7 +2,7 @@
 
 import { deserializePath } from "../../../shared/fieldpath/pathElement.ts";
 import { liveObjectsStaleNotification, statusNotification } from "../../../shared/messages.ts";
-import type { Finding } from "../../../shared/ownership/finding.ts";
+import type { Finding } from "../../../shared/ownership/model/finding.ts";
 import type { PreviewTarget } from "../../../shared/protocol/preview.ts";
 import {
   type ApplyUnitDiagnostic,

@@ -1,7 +1,7 @@
 /** The hover at an offset of an open file. */
 
 import { containsOffset, shiftRange } from "../../../shared/manifest/model.ts";
-import { decodeLiveObject, type Snapshot } from "../../../shared/ownership/snapshot.ts";
+import { decodeLiveObject, type Snapshot } from "../../../shared/ownership/model/snapshot.ts";
 import { exportFixLink, listHoverLinkFixes } from "../../checks/fixes/public.ts";
 import { buildHover, buildLiveObjectHover, type Hover, type HoverRequest } from "../../checks/hovers/public.ts";
 import { escapeMarkdown } from "../../checks/printers/public.ts";

@@ -4,7 +4,7 @@ import { fileURLToPath } from "node:url";
 import { parseChartLabel } from "../../../shared/manifest/helmMetadata.ts";
 import { parsePathRules } from "../../../shared/manifest/pathRules.ts";
 import type { ClusterHelmRelease } from "../../../shared/messages.ts";
-import type { InstalledRelease } from "../../../shared/ownership/installedReleases.ts";
+import type { InstalledRelease } from "../../../shared/ownership/owners/installedReleases.ts";
 import { findHelmReleaseOfObject } from "../../unit/liveState/public.ts";
 import {
   buildLiveObjectDocument,

@@ -1,7 +1,7 @@
 /** The status bar item for a set of plans. Its icon and its verdict come from their summary. */
 
 import type { StatusBarState, StatusIcon } from "../../../shared/messages.ts";
-import { composeFindingHeadline } from "../../../shared/ownership/finding.ts";
+import { composeFindingHeadline } from "../../../shared/ownership/model/finding.ts";
 import { findMostCommonString, formatCount, formatList, pluralize, toSanitizedLine } from "../../../shared/util/text.ts";
 import {
   appendVerdict,

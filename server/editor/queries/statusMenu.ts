@@ -2,11 +2,11 @@
 
 import { createLineIndex } from "../../../shared/manifest/lineIndex.ts";
 import type { ApplierChoice, ApplierMenuRow, ClusterMenuRow, NamespaceMenuRow, StatusMenu } from "../../../shared/messages.ts";
-import { composeShortHeadline } from "../../../shared/ownership/finding.ts";
-import { getApplyMethod, mayApplyManifests } from "../../../shared/ownership/managers.ts";
-import { isAppliedClientSide } from "../../../shared/ownership/migration.ts";
-import type { Snapshot } from "../../../shared/ownership/snapshot.ts";
-import { describeLiveSource, describeNamespaceOrigin } from "../../../shared/ownership/words.ts";
+import { isAppliedClientSide } from "../../../shared/ownership/consequences/migration.ts";
+import { composeShortHeadline } from "../../../shared/ownership/model/finding.ts";
+import type { Snapshot } from "../../../shared/ownership/model/snapshot.ts";
+import { getApplyMethod, mayApplyManifests } from "../../../shared/ownership/owners/managers.ts";
+import { describeLiveSource, describeNamespaceOrigin } from "../../../shared/ownership/wording/words.ts";
 import { groupBy } from "../../../shared/util/collections.ts";
 import { toSanitizedLine } from "../../../shared/util/text.ts";
 import { describeApplier } from "../../checks/printers/public.ts";

@@ -3,7 +3,7 @@
  * the edited file from which an object has gone. An echo is dropped while the finding itself is shown.
  */
 
-import { formatObjectKey } from "../../../shared/ownership/words.ts";
+import { formatObjectKey } from "../../../shared/ownership/wording/words.ts";
 import type { FileFinding } from "../../unit/types/public.ts";
 import { identifyFinding } from "./standingFindings.ts";
 

@@ -2,7 +2,7 @@
 
 import { computeSpanningEdit } from "../../../shared/manifest/applyEdits.ts";
 import { type Range, rangesTouch, shiftRange } from "../../../shared/manifest/model.ts";
-import type { Finding } from "../../../shared/ownership/finding.ts";
+import type { Finding } from "../../../shared/ownership/model/finding.ts";
 import { groupBy, memoize } from "../../../shared/util/collections.ts";
 import { hasIgnoreComment, removesObject, serverWarning, undeployedFile, unusedFile } from "../../checks/rules/public.ts";
 import { getObjectId } from "../../repository/deployers/public.ts";

@@ -2,8 +2,8 @@
 
 import type { Offer } from "../../../shared/intents.ts";
 import type { LiveObjectUnavailable } from "../../../shared/messages.ts";
-import { composeShortHeadline, type Finding } from "../../../shared/ownership/finding.ts";
-import { getManagerDisplayName } from "../../../shared/ownership/managers.ts";
+import { composeShortHeadline, type Finding } from "../../../shared/ownership/model/finding.ts";
+import { getManagerDisplayName } from "../../../shared/ownership/owners/managers.ts";
 import type { ApplyPreview, ObjectDiff, PreviewApplyParams, PreviewProblem } from "../../../shared/protocol/preview.ts";
 import { deducedType } from "../../../shared/schema/deduced.ts";
 import { formatCount, formatList, toSanitizedLine } from "../../../shared/util/text.ts";

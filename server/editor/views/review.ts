@@ -1,8 +1,8 @@
 /** Builds the review's content: its verdict, one row for each field, and the consequences of the choices. */
 
 import { labelIntent } from "../../../shared/intents.ts";
-import { composeShortHeadline } from "../../../shared/ownership/finding.ts";
-import { formatObjectKey, formatShortFieldPath } from "../../../shared/ownership/words.ts";
+import { composeShortHeadline } from "../../../shared/ownership/model/finding.ts";
+import { formatObjectKey, formatShortFieldPath } from "../../../shared/ownership/wording/words.ts";
 import { keepChoice, type Review, type ReviewProblem, type ReviewRow, removeChoice } from "../../../shared/protocol/review.ts";
 import { capitalize, formatList, toSanitizedLine } from "../../../shared/util/text.ts";
 import { describeWhatNewClusterLacks } from "../../checks/fixes/public.ts";

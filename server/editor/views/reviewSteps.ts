@@ -1,6 +1,6 @@
 /** Lists the steps that the user must take after saving a review's edits: run its commands, and then apply. */
 
-import { listStepsBeforeCommands } from "../../../shared/ownership/finding.ts";
+import { listStepsBeforeCommands } from "../../../shared/ownership/model/finding.ts";
 import type { ReviewStep } from "../../../shared/protocol/review.ts";
 import { capitalize, toSanitizedLine } from "../../../shared/util/text.ts";
 import { describeOptionStep } from "../../unit/queries/public.ts";

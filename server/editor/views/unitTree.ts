@@ -1,6 +1,6 @@
 /** The rows of the open files and of Check Workspace: units, and their objects with what the apply does to each. */
 
-import { formatObjectKey } from "../../../shared/ownership/words.ts";
+import { formatObjectKey } from "../../../shared/ownership/wording/words.ts";
 import type { OwnershipTreeNode } from "../../../shared/protocol/units.ts";
 import { memoize } from "../../../shared/util/collections.ts";
 import { formatCount, toSanitizedLine } from "../../../shared/util/text.ts";

@@ -5,7 +5,7 @@
  */
 import { printJson } from "../../../shared/fieldpath/json.ts";
 import { fromPlainJson, listAt, stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
-import type { DryRunOutcome } from "../../../shared/ownership/snapshot.ts";
+import type { DryRunOutcome } from "../../../shared/ownership/model/snapshot.ts";
 import { toGroupVersionPath } from "./apiPaths.ts";
 import type { ApiServerConnection } from "./connection.ts";
 import { type ApiAnswer, abortedFailure, type RequestFailure } from "./model.ts";

@@ -1,7 +1,7 @@
 /** Resolves an object's REST path and interprets responses about it. */
 
 import { listAt, stringAt, type Value } from "../../../shared/fieldpath/value.ts";
-import type { LiveSource } from "../../../shared/ownership/snapshot.ts";
+import type { LiveSource } from "../../../shared/ownership/model/snapshot.ts";
 import { findBundledKind } from "../../../shared/schema/bundled.ts";
 import { groupBy } from "../../../shared/util/collections.ts";
 import { isValidPathSegment, toGroupVersionPath } from "./apiPaths.ts";

@@ -1,7 +1,7 @@
 /** Overlays that others include, and the evidence by which the editor and the command line take one for a unit of its own. */
 import path from "node:path";
 import { stringAt, type Value } from "../../../shared/fieldpath/value.ts";
-import type { LiveLookupResult } from "../../../shared/ownership/snapshot.ts";
+import type { LiveLookupResult } from "../../../shared/ownership/model/snapshot.ts";
 import { type InnerOverlay, isWithin, type WorkspaceFiles } from "../../io/files/public.ts";
 import type { ApplyUnit } from "../deployers/applyUnit.ts";
 import { getToolProfile } from "../deployers/tools.ts";

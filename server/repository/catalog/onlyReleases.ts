@@ -9,7 +9,7 @@ import { listAt, stringAt } from "../../../shared/fieldpath/value.ts";
 import { chartLabelKey, type HelmRelease, parseChartLabel } from "../../../shared/manifest/helmMetadata.ts";
 import { readDocumentsAsKubectl } from "../../../shared/manifest/kubectlValues.ts";
 import { readObjectKey } from "../../../shared/manifest/objectKey.ts";
-import type { InstalledRelease } from "../../../shared/ownership/installedReleases.ts";
+import type { InstalledRelease } from "../../../shared/ownership/owners/installedReleases.ts";
 import { getOrCompute } from "../../../shared/util/collections.ts";
 import { findReadRefusal, findStats, isWithin, readTextFile, type WorkspaceFiles } from "../../io/files/public.ts";
 import type { ApplyUnit, ReleaseRequest } from "../deployers/applyUnit.ts";

@@ -1,7 +1,7 @@
 /** Rendered units, and the editor's queries about them. */
 import type { Value } from "../../../shared/fieldpath/value.ts";
 import type { HelmRelease } from "../../../shared/manifest/helmMetadata.ts";
-import type { InstalledRelease } from "../../../shared/ownership/installedReleases.ts";
+import type { InstalledRelease } from "../../../shared/ownership/owners/installedReleases.ts";
 import type { HelmCapabilities } from "../../io/cluster/ports.ts";
 import type { DeployerObject, FileRole } from "../../io/files/public.ts";
 import type { ApplyUnit } from "../deployers/applyUnit.ts";

@@ -2,7 +2,7 @@
 
 import { stringAt, type Value } from "../../../shared/fieldpath/value.ts";
 import { hookAnnotation } from "../../../shared/manifest/helmMetadata.ts";
-import type { FindingStatement } from "../../../shared/ownership/finding.ts";
+import type { FindingStatement } from "../../../shared/ownership/model/finding.ts";
 import { readAppSyncOptions } from "./argo/sync/syncOptions.ts";
 import { assignWaves, compareWaves, type Wave } from "./argo/sync/waves.ts";
 import type { DeployerConfig } from "./deployer.ts";

@@ -5,8 +5,8 @@
 
 import { equalValues } from "../../../shared/fieldpath/compare.ts";
 import { listAt, stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
-import type { AppliedRevisions } from "../../../shared/ownership/history/model.ts";
-import { getUpToDateLiveObject, type LiveLookupResult } from "../../../shared/ownership/snapshot.ts";
+import type { AppliedRevisions } from "../../../shared/ownership/model/history.ts";
+import { getUpToDateLiveObject, type LiveLookupResult } from "../../../shared/ownership/model/snapshot.ts";
 import { isSameJson } from "../../io/caching/graph.ts";
 import type { ClusterTarget, ObjectKey } from "../../io/cluster/ports.ts";
 import type { DeployerObject } from "../../io/files/public.ts";

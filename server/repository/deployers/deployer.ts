@@ -2,9 +2,9 @@
 
 import { listAt, stringAt, type Value } from "../../../shared/fieldpath/value.ts";
 import type { KeyPath } from "../../../shared/manifest/setValue.ts";
-import type { ApplyPolicy, PrunePolicy, ReleaseUninstall } from "../../../shared/ownership/applyPolicy.ts";
-import type { AppliedRevisions } from "../../../shared/ownership/history/model.ts";
-import type { ApplyMethod, LiveObject } from "../../../shared/ownership/snapshot.ts";
+import type { ApplyPolicy, PrunePolicy, ReleaseUninstall } from "../../../shared/ownership/model/applyPolicy.ts";
+import type { AppliedRevisions } from "../../../shared/ownership/model/history.ts";
+import type { ApplyMethod, LiveObject } from "../../../shared/ownership/model/snapshot.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";
 import type { CommitView, DeployerObject, GitOpsObject } from "../../io/files/public.ts";
 import type { UpgradeFlags } from "../render/helm/release.ts";

@@ -2,7 +2,7 @@
 import { fromPlainJson, stringAt, type Value } from "../../../shared/fieldpath/value.ts";
 import { printYaml } from "../../../shared/manifest/printYaml.ts";
 import { type KeyPath, valueAtKeyPath } from "../../../shared/manifest/setValue.ts";
-import { createPatchOperation } from "../../../shared/ownership/text/kubectlCommands.ts";
+import { createPatchOperation } from "../../../shared/ownership/wording/kubectlCommands.ts";
 
 /** A field of a rendered object. */
 export interface FieldOfObject {

@@ -1,6 +1,6 @@
 /** Parses the JSON pointers and jq path expressions of ignore rules. A parser returns undefined for what it does not support. */
 import { splitJsonPointer } from "../../../shared/fieldpath/jsonPointer.ts";
-import type { FieldSelector, SelectorStep } from "../../../shared/ownership/fieldSelector.ts";
+import type { FieldSelector, SelectorStep } from "../../../shared/ownership/model/fieldSelector.ts";
 
 /** Each selector may walk the whole object, so their number and length are bounded. */
 export const maxFieldSelectors = 200;

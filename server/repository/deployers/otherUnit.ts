@@ -1,9 +1,9 @@
 /** Finds the other units that have applied an object, by the tracking labels and annotations of all deployers. */
 
 import { stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
-import { getEntryTime } from "../../../shared/ownership/appliers/applierEvidence.ts";
-import { isHelmManager } from "../../../shared/ownership/managers.ts";
-import type { CompetingUnit, LiveLookupResult, LiveObject } from "../../../shared/ownership/snapshot.ts";
+import type { CompetingUnit, LiveLookupResult, LiveObject } from "../../../shared/ownership/model/snapshot.ts";
+import { getEntryTime } from "../../../shared/ownership/owners/appliers/applierEvidence.ts";
+import { isHelmManager } from "../../../shared/ownership/owners/managers.ts";
 import { groupBy } from "../../../shared/util/collections.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";
 import { type Deployer, type DeployerConfig, isSameTrackingOwner, type TrackingOwner } from "./deployer.ts";

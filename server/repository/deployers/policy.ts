@@ -2,10 +2,10 @@
 
 import type { Value } from "../../../shared/fieldpath/value.ts";
 import { withValueAtKeyPath } from "../../../shared/manifest/setValue.ts";
-import type { MajorityApplier } from "../../../shared/ownership/appliers/folderVotes.ts";
-import type { ApplyPolicy, PrunedObject, PrunePolicy } from "../../../shared/ownership/applyPolicy.ts";
-import { forcesConflicts } from "../../../shared/ownership/managers.ts";
-import type { Applier } from "../../../shared/ownership/snapshot.ts";
+import type { ApplyPolicy, PrunedObject, PrunePolicy } from "../../../shared/ownership/model/applyPolicy.ts";
+import type { Applier } from "../../../shared/ownership/model/snapshot.ts";
+import type { MajorityApplier } from "../../../shared/ownership/owners/appliers/folderVotes.ts";
+import { forcesConflicts } from "../../../shared/ownership/owners/managers.ts";
 import { type ApplyRequest, type Deployer, type DeployerConfig, describeController, isSameTrackingOwner } from "./deployer.ts";
 import { helmCliDeployer } from "./helm/command.ts";
 import { predictRemovalOfHook, type RunningHook } from "./helm/hooks.ts";

@@ -1,7 +1,7 @@
 /** All deployers. A new one needs its folder, an entry here, and a profile in `tools.ts`. */
 
 import { stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
-import type { Applier } from "../../../shared/ownership/snapshot.ts";
+import type { Applier } from "../../../shared/ownership/model/snapshot.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";
 import { argoApplicationDeployer } from "./argo/application.ts";
 import { readApplicationDestination } from "./argo/destination.ts";

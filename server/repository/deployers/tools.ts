@@ -1,7 +1,7 @@
 /** The profile of every tool. Code outside this folder reads a profile, and never compares `ApplyUnit.tool` with a name. */
 
 import type { Value } from "../../../shared/fieldpath/value.ts";
-import { describeHelmOrArgoHook } from "../../../shared/ownership/deployers.ts";
+import { describeHelmOrArgoHook } from "../../../shared/ownership/owners/deployers.ts";
 import { createArgoSequence } from "./applySequence.ts";
 import type { ApplyUnit } from "./applyUnit.ts";
 import { createArgoStatus, listArgoTrackingAnnotations } from "./argo/appliedState.ts";

@@ -1,7 +1,7 @@
 /** How a tool makes controller objects from a generator, such as Applications from an ApplicationSet. They exist only in the cluster. */
 
 import type { Value } from "../../../shared/fieldpath/value.ts";
-import type { PrunePolicy } from "../../../shared/ownership/applyPolicy.ts";
+import type { PrunePolicy } from "../../../shared/ownership/model/applyPolicy.ts";
 import type { Repository } from "../../io/files/public.ts";
 import type { ApplyUnit } from "./applyUnit.ts";
 

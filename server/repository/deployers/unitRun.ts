@@ -1,7 +1,7 @@
 /** The inputs and outputs of `Deployer.run`. */
 
 import type { Value } from "../../../shared/fieldpath/value.ts";
-import type { ComparisonError } from "../../../shared/ownership/comparison/comparisonError.ts";
+import type { ComparisonError } from "../../../shared/ownership/consequences/comparison/comparisonError.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";
 import type { UnitRuleFinding } from "./unitRuleFinding.ts";
 

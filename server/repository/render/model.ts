@@ -6,7 +6,7 @@ import type { Value } from "../../../shared/fieldpath/value.ts";
 import type { GapCause } from "../../../shared/manifest/gapCause.ts";
 import { toKeyPath } from "../../../shared/manifest/keyPaths.ts";
 import type { Range } from "../../../shared/manifest/model.ts";
-import type { DeployerRejection, UnknownTemplateInput, UnsetVariables } from "../../../shared/ownership/renderFacts.ts";
+import type { DeployerRejection, UnknownTemplateInput, UnsetVariables } from "../../../shared/ownership/model/renderFacts.ts";
 import type { SchemaType } from "../../../shared/schema/model.ts";
 import { memoize } from "../../../shared/util/collections.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";

@@ -6,11 +6,11 @@
  */
 
 import { isDeepStrictEqual } from "node:util";
-import type { Finding } from "../../../shared/ownership/finding.ts";
-import type { HistoryRequest } from "../../../shared/ownership/history/model.ts";
-import { getFinalApplyOutcome } from "../../../shared/ownership/outcome.ts";
-import type { Snapshot } from "../../../shared/ownership/snapshot.ts";
-import { getObjectNameWithoutContext } from "../../../shared/ownership/words.ts";
+import type { Finding } from "../../../shared/ownership/model/finding.ts";
+import type { HistoryRequest } from "../../../shared/ownership/model/history.ts";
+import type { Snapshot } from "../../../shared/ownership/model/snapshot.ts";
+import { getFinalApplyOutcome } from "../../../shared/ownership/refusals/outcome.ts";
+import { getObjectNameWithoutContext } from "../../../shared/ownership/wording/words.ts";
 import { getOrCompute, memoize } from "../../../shared/util/collections.ts";
 import { checkSnapshot, sameObjectTwice } from "../../checks/rules/public.ts";
 import { type Derived, type GraphInput, hasSameElements, isSameJson } from "../../io/caching/graph.ts";

@@ -5,11 +5,11 @@
  */
 
 import { readReleaseAnnotations } from "../../../shared/manifest/helmMetadata.ts";
-import { chooseApplier } from "../../../shared/ownership/appliers/applier.ts";
-import { createFolderApplierTally, type MajorityApplier } from "../../../shared/ownership/appliers/folderVotes.ts";
-import { inferApplier, inferApplierForFirstApply } from "../../../shared/ownership/appliers/inferApplier.ts";
-import { inferFromNeighbours, mayVote, needsNeighbours } from "../../../shared/ownership/appliers/neighbourVotes.ts";
-import { type Applier, getUpToDateLiveObject, isSimulated, type LiveLookupResult } from "../../../shared/ownership/snapshot.ts";
+import { type Applier, getUpToDateLiveObject, isSimulated, type LiveLookupResult } from "../../../shared/ownership/model/snapshot.ts";
+import { chooseApplier } from "../../../shared/ownership/owners/appliers/applier.ts";
+import { createFolderApplierTally, type MajorityApplier } from "../../../shared/ownership/owners/appliers/folderVotes.ts";
+import { inferApplier, inferApplierForFirstApply } from "../../../shared/ownership/owners/appliers/inferApplier.ts";
+import { inferFromNeighbours, mayVote, needsNeighbours } from "../../../shared/ownership/owners/appliers/neighbourVotes.ts";
 import { getOrCompute, memoize } from "../../../shared/util/collections.ts";
 import { type Derived, hasSameElements, isSameJson } from "../../io/caching/graph.ts";
 import type { DeployerObject } from "../../io/files/public.ts";

@@ -1,7 +1,7 @@
 /** Finds cascading deletions: deleting a deployer's object can delete everything that it deployed, including further deployer objects. */
 import { stringAt } from "../../../shared/fieldpath/value.ts";
-import { getUpToDateLiveObject } from "../../../shared/ownership/snapshot.ts";
-import { formatObjectKey } from "../../../shared/ownership/words.ts";
+import { getUpToDateLiveObject } from "../../../shared/ownership/model/snapshot.ts";
+import { formatObjectKey } from "../../../shared/ownership/wording/words.ts";
 import { formatList } from "../../../shared/util/text.ts";
 import type { ClusterTarget, ObjectKey } from "../../io/cluster/ports.ts";
 import {

@@ -1,6 +1,6 @@
 /** Offers the commands of findings as copy actions, since a message in the editor cannot be copied in parts. */
 import { type Range, rangesTouch } from "../../../shared/manifest/model.ts";
-import { getStandaloneCommand } from "../../../shared/ownership/finding.ts";
+import { getStandaloneCommand } from "../../../shared/ownership/model/finding.ts";
 import { compareByDrawback } from "../../checks/fixes/public.ts";
 import type { OpenFile } from "../openFiles/openFile.ts";
 import type { FileFinding, FileFix, ObjectFinding } from "../types/findings.ts";

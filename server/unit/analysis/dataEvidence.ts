@@ -1,10 +1,10 @@
 /** Gathers what the cluster and the project config say about the data of deleted objects: the claims that they own, and their volumes. */
 
 import { listAt, stringAt, type Value } from "../../../shared/fieldpath/value.ts";
-import { dependsOnOwnedClaims, judgeDeletion } from "../../../shared/ownership/data/judgeDeletion.ts";
-import type { DataFate, DeletedClaim } from "../../../shared/ownership/data/model.ts";
-import { getUpToDateLiveObject } from "../../../shared/ownership/snapshot.ts";
-import { formatObjectKey } from "../../../shared/ownership/words.ts";
+import { dependsOnOwnedClaims, judgeDeletion } from "../../../shared/ownership/consequences/data/judgeDeletion.ts";
+import type { DataFate, DeletedClaim } from "../../../shared/ownership/model/data.ts";
+import { getUpToDateLiveObject } from "../../../shared/ownership/model/snapshot.ts";
+import { formatObjectKey } from "../../../shared/ownership/wording/words.ts";
 import { formatList } from "../../../shared/util/text.ts";
 import type { ClusterTarget, ObjectKey } from "../../io/cluster/ports.ts";
 import type { NotCheckedReason } from "../../repository/deployers/public.ts";

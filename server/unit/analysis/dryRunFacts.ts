@@ -1,5 +1,5 @@
 /** Keeps the results of dry runs for the rules, for as long as the object's text and live state stay the same. */
-import type { Snapshot } from "../../../shared/ownership/snapshot.ts";
+import type { Snapshot } from "../../../shared/ownership/model/snapshot.ts";
 import type { IncrementalGraph } from "../../io/caching/graph.ts";
 import type { SavedObjectOrLiveAnswer } from "../liveState/liveStore.ts";
 import type { LocatedObject } from "../openFiles/openFile.ts";

@@ -3,7 +3,7 @@
  * they are controllers. They then count as controllers on every other object too.
  */
 
-import { listEvidentControllers } from "../../../shared/ownership/roleEvidence.ts";
+import { listEvidentControllers } from "../../../shared/ownership/owners/roleEvidence.ts";
 import { memoize } from "../../../shared/util/collections.ts";
 import { hasSameElements } from "../../io/caching/graph.ts";
 import type { SessionSources } from "../liveState/sources.ts";

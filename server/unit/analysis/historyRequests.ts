@@ -1,9 +1,9 @@
 /** Decides what to read from Git. History is read only for objects with a finding about another manager's field. */
 
-import type { Finding } from "../../../shared/ownership/finding.ts";
-import { findHistoryRequest } from "../../../shared/ownership/history/fieldBase.ts";
-import type { HistoryRequest } from "../../../shared/ownership/history/model.ts";
-import { isSimulated, type Snapshot } from "../../../shared/ownership/snapshot.ts";
+import type { Finding } from "../../../shared/ownership/model/finding.ts";
+import type { HistoryRequest } from "../../../shared/ownership/model/history.ts";
+import { isSimulated, type Snapshot } from "../../../shared/ownership/model/snapshot.ts";
+import { findHistoryRequest } from "../../../shared/ownership/prediction/history/fieldBase.ts";
 
 /** The findings whose words or fixes depend on what the user changed. */
 const codesNeedingBase: ReadonlySet<string> = new Set([

@@ -4,8 +4,8 @@ import type { ManagedFieldsEntry } from "../../../shared/apply/model.ts";
 import { isMap, valueAt } from "../../../shared/fieldpath/value.ts";
 import type { ManifestObject } from "../../../shared/manifest/model.ts";
 import { nameContainsPlaceholder } from "../../../shared/manifest/placeholders.ts";
-import { kubectlClientSideManager } from "../../../shared/ownership/managerTable.ts";
-import type { LiveLookupResult } from "../../../shared/ownership/snapshot.ts";
+import type { LiveLookupResult } from "../../../shared/ownership/model/snapshot.ts";
+import { kubectlClientSideManager } from "../../../shared/ownership/owners/managerTable.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";
 import {
   type Deployer,

@@ -2,8 +2,8 @@
 
 import type { ManifestObject } from "../../../shared/manifest/model.ts";
 import { collectTexts, containsPlaceholder, mayHavePlaceholder } from "../../../shared/manifest/placeholders.ts";
-import { readLastAppliedObject } from "../../../shared/ownership/owners.ts";
-import type { LiveLookupResult, LiveObject } from "../../../shared/ownership/snapshot.ts";
+import type { LiveLookupResult, LiveObject } from "../../../shared/ownership/model/snapshot.ts";
+import { readLastAppliedObject } from "../../../shared/ownership/owners/owners.ts";
 import { memoize } from "../../../shared/util/collections.ts";
 import { unknownValuePlaceholder } from "../../repository/render/public.ts";
 

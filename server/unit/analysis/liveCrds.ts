@@ -4,7 +4,7 @@
  */
 
 import type { Value } from "../../../shared/fieldpath/value.ts";
-import { getUpToDateLiveObject } from "../../../shared/ownership/snapshot.ts";
+import { getUpToDateLiveObject } from "../../../shared/ownership/model/snapshot.ts";
 import { findBundledKind } from "../../../shared/schema/bundled.ts";
 import { getApiGroup } from "../../../shared/schema/kindNames.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";

@@ -5,9 +5,9 @@
 
 import path from "node:path";
 import { couldBeManifest } from "../../../shared/manifest/couldBeManifest.ts";
-import { inferApplier } from "../../../shared/ownership/appliers/inferApplier.ts";
-import { mayVote } from "../../../shared/ownership/appliers/neighbourVotes.ts";
-import type { Applier } from "../../../shared/ownership/snapshot.ts";
+import type { Applier } from "../../../shared/ownership/model/snapshot.ts";
+import { inferApplier } from "../../../shared/ownership/owners/appliers/inferApplier.ts";
+import { mayVote } from "../../../shared/ownership/owners/appliers/neighbourVotes.ts";
 import { getOrCompute } from "../../../shared/util/collections.ts";
 import { LRUCache } from "../../io/caching/lruCache.ts";
 import { findMatchingFiles, findReadRefusal, isWithin, listFolderAndAncestors, readTextFile } from "../../io/files/public.ts";

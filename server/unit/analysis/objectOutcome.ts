@@ -2,14 +2,26 @@
 
 import type { FieldPath } from "../../../shared/fieldpath/pathElement.ts";
 import { difference, intersection, isEmpty, iteratePaths } from "../../../shared/fieldpath/set.ts";
-import { areControllers } from "../../../shared/ownership/controllers.ts";
-import { findReplacedSecretName } from "../../../shared/ownership/externalSecrets.ts";
-import { measureChangeExtent } from "../../../shared/ownership/fields/changedFields.ts";
-import { describeRemovals, findPossibleHelm3ReplicaResets, isPartialManifest } from "../../../shared/ownership/fields/droppedFields.ts";
-import { unknownRemovalCaveat } from "../../../shared/ownership/fields/excludedFields.ts";
-import { unknownLastReleaseCaveat } from "../../../shared/ownership/fields/unpatchedFields.ts";
-import { isHelmManager } from "../../../shared/ownership/managers.ts";
-import { isAppliedClientSide } from "../../../shared/ownership/migration.ts";
+import { areControllers } from "../../../shared/ownership/consequences/controllers.ts";
+import { failsDriftCheck, hasCorrectedDrift } from "../../../shared/ownership/consequences/driftCorrection.ts";
+import { findReplacedSecretName } from "../../../shared/ownership/consequences/externalSecrets.ts";
+import { isAppliedClientSide } from "../../../shared/ownership/consequences/migration.ts";
+import type { LiveLookupResult, LiveObject, Snapshot } from "../../../shared/ownership/model/snapshot.ts";
+import { getUpToDateLiveObject } from "../../../shared/ownership/model/snapshot.ts";
+import { isHelmManager } from "../../../shared/ownership/owners/managers.ts";
+import { computeAppliedLeafFields, findAppliersManagedFieldsEntry } from "../../../shared/ownership/owners/owners.ts";
+import { unknownMembershipCaveat } from "../../../shared/ownership/owners/releaseOwnership.ts";
+import { measureChangeExtent } from "../../../shared/ownership/prediction/fields/changedFields.ts";
+import {
+  describeRemovals,
+  findPossibleHelm3ReplicaResets,
+  isPartialManifest,
+} from "../../../shared/ownership/prediction/fields/droppedFields.ts";
+import { unknownLastReleaseCaveat } from "../../../shared/ownership/prediction/fields/unpatchedFields.ts";
+import { listOverwrittenFields, predict } from "../../../shared/ownership/prediction/predict.ts";
+import { findMissingRequiredSecretKey } from "../../../shared/ownership/prediction/unknownInputs.ts";
+import { findUnservedVersionOfRelease, listFieldsHelm3MayRemove } from "../../../shared/ownership/prediction/unreadRelease.ts";
+import { unknownRemovalCaveat } from "../../../shared/ownership/refusals/excludedFields.ts";
 import {
   type FinalApplyOutcome,
   findGuessedValuesCaveat,
@@ -19,16 +31,8 @@ import {
   isRecreatedByDeployer,
   listRefusedFields,
   pendingCrdAdvice,
-} from "../../../shared/ownership/outcome.ts";
-import { computeAppliedLeafFields, findAppliersManagedFieldsEntry } from "../../../shared/ownership/owners.ts";
-import { listOverwrittenFields, predict } from "../../../shared/ownership/predict.ts";
-import { unknownMembershipCaveat } from "../../../shared/ownership/releaseOwnership.ts";
-import type { LiveLookupResult, LiveObject, Snapshot } from "../../../shared/ownership/snapshot.ts";
-import { getUpToDateLiveObject } from "../../../shared/ownership/snapshot.ts";
-import { findMissingRequiredSecretKey } from "../../../shared/ownership/unknownInputs.ts";
-import { findUnservedVersionOfRelease, listFieldsHelm3MayRemove } from "../../../shared/ownership/unreadRelease.ts";
-import { formatOwnerNames, formatShortFieldPath } from "../../../shared/ownership/words.ts";
-import { failsDriftCheck, hasCorrectedDrift } from "../../../shared/ownership/writes/driftCorrection.ts";
+} from "../../../shared/ownership/refusals/outcome.ts";
+import { formatOwnerNames, formatShortFieldPath } from "../../../shared/ownership/wording/words.ts";
 import { valueAtPath } from "../../../shared/typed/atPath.ts";
 import { describeApplierOfObject } from "../../checks/printers/public.ts";
 import { doesAnyRuleReportFailure, findUndeployedReason, listRefusedRedefinitions } from "../../checks/rules/public.ts";

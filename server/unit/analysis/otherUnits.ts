@@ -5,7 +5,7 @@
  */
 
 import type { HelmRelease } from "../../../shared/manifest/helmMetadata.ts";
-import { type Applier, getUpToDateLiveObject, type LiveObject, type RetirableUnit } from "../../../shared/ownership/snapshot.ts";
+import { type Applier, getUpToDateLiveObject, type LiveObject, type RetirableUnit } from "../../../shared/ownership/model/snapshot.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";
 import {
   findCascadingDeletion,

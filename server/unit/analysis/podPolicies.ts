@@ -12,11 +12,11 @@ import {
   type PodPolicies,
   type PodPolicyChange,
   toPodPolicyChange,
-} from "../../../shared/ownership/admission/model.ts";
-import { enforceLabel } from "../../../shared/ownership/admission/podSecurity.ts";
-import { getTypicalKind, writesWholeObjects } from "../../../shared/ownership/managers.ts";
-import { ownsLastAppliedAnnotation } from "../../../shared/ownership/owners.ts";
-import { getUpToDateLiveObject, isSimulated } from "../../../shared/ownership/snapshot.ts";
+} from "../../../shared/ownership/model/admission.ts";
+import { getUpToDateLiveObject, isSimulated } from "../../../shared/ownership/model/snapshot.ts";
+import { getTypicalKind, writesWholeObjects } from "../../../shared/ownership/owners/managers.ts";
+import { ownsLastAppliedAnnotation } from "../../../shared/ownership/owners/owners.ts";
+import { enforceLabel } from "../../../shared/ownership/refusals/admission/podSecurity.ts";
 import { hasSameElements } from "../../io/caching/graph.ts";
 import { resourcePolicyKinds } from "../liveState/resourcePolicies.ts";
 import type { SessionSources } from "../liveState/sources.ts";

@@ -7,8 +7,8 @@
 import { equalValues } from "../../../shared/fieldpath/compare.ts";
 import { stringAt, type Value } from "../../../shared/fieldpath/value.ts";
 import type { GapCause } from "../../../shared/manifest/gapCause.ts";
-import { getUpToDateLiveObject } from "../../../shared/ownership/snapshot.ts";
-import { formatObjectKey } from "../../../shared/ownership/words.ts";
+import { getUpToDateLiveObject } from "../../../shared/ownership/model/snapshot.ts";
+import { formatObjectKey } from "../../../shared/ownership/wording/words.ts";
 import { getOrCompute, memoize } from "../../../shared/util/collections.ts";
 import { formatList } from "../../../shared/util/text.ts";
 import { deletionLosesData } from "../../checks/rules/public.ts";

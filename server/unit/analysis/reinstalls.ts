@@ -1,8 +1,8 @@
 /** Finds out whether the change to a deployer's own object, such as a HelmRelease, makes it uninstall its release. No chart is needed. */
 
 import type { Value } from "../../../shared/fieldpath/value.ts";
-import { mayHoldData } from "../../../shared/ownership/data/judgeDeletion.ts";
-import { getUpToDateLiveObject, type Snapshot } from "../../../shared/ownership/snapshot.ts";
+import { mayHoldData } from "../../../shared/ownership/consequences/data/judgeDeletion.ts";
+import { getUpToDateLiveObject, type Snapshot } from "../../../shared/ownership/model/snapshot.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";
 import { findCascadingDeletion, findDeployer, reinstallingKinds, toControllerObject } from "../../repository/deployers/public.ts";
 import type { LiveObjectStore } from "../liveState/liveStore.ts";

@@ -9,8 +9,8 @@ import {
   findOwningExternalSecret,
   isExternalSecret,
   listWritingExternalSecrets,
-} from "../../../shared/ownership/externalSecrets.ts";
-import { getUpToDateLiveObject, type Snapshot } from "../../../shared/ownership/snapshot.ts";
+} from "../../../shared/ownership/consequences/externalSecrets.ts";
+import { getUpToDateLiveObject, type Snapshot } from "../../../shared/ownership/model/snapshot.ts";
 import { getOrCompute } from "../../../shared/util/collections.ts";
 import { type Derived, isSameJson } from "../../io/caching/graph.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";

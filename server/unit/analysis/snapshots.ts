@@ -6,17 +6,17 @@
 import { equalValues } from "../../../shared/fieldpath/compare.ts";
 import { asMap, stringAt, type Value, valueAt, withEntry } from "../../../shared/fieldpath/value.ts";
 import type { ManifestObject } from "../../../shared/manifest/model.ts";
-import { findCommittedManifest } from "../../../shared/ownership/history/fieldBase.ts";
-import type { CommitHistory } from "../../../shared/ownership/history/model.ts";
+import { dropUndeclaredFields } from "../../../shared/ownership/consequences/predictWrite.ts";
+import type { CommitHistory } from "../../../shared/ownership/model/history.ts";
 import {
   type Applier,
   getUpToDateLiveObject,
   isSimulated,
   type LiveLookupResult,
   type Snapshot,
-} from "../../../shared/ownership/snapshot.ts";
-import { dropUndeclaredFields } from "../../../shared/ownership/writes/predictWrite.ts";
-import { getClusterLookupNamespace } from "../../../shared/ownership/writes/sentObject.ts";
+} from "../../../shared/ownership/model/snapshot.ts";
+import { findCommittedManifest } from "../../../shared/ownership/prediction/history/fieldBase.ts";
+import { getClusterLookupNamespace } from "../../../shared/ownership/prediction/sentObject.ts";
 import { withOwnMemoizedResults } from "../../../shared/util/collections.ts";
 import { formatAge } from "../../../shared/util/text.ts";
 import { hasSameElements, isSameJson } from "../../io/caching/graph.ts";

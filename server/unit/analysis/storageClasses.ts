@@ -1,8 +1,8 @@
 /** Finds out whether the StorageClass of a growing claim allows expansion. No class is read for a claim that keeps its size. */
 
 import { type Value, valueAt } from "../../../shared/fieldpath/value.ts";
-import { getUpToDateLiveObject, type Snapshot } from "../../../shared/ownership/snapshot.ts";
-import { findClassOfGrowingClaim } from "../../../shared/ownership/validation/claimExpansion.ts";
+import { getUpToDateLiveObject, type Snapshot } from "../../../shared/ownership/model/snapshot.ts";
+import { findClassOfGrowingClaim } from "../../../shared/ownership/refusals/validation/claimExpansion.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";
 import type { SessionSources } from "../liveState/sources.ts";
 import type { LocatedObject, OpenFile } from "../openFiles/openFile.ts";

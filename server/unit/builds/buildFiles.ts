@@ -5,7 +5,7 @@ import { printJson } from "../../../shared/fieldpath/json.ts";
 import { isMap, stringAt, type Value, type ValueMap } from "../../../shared/fieldpath/value.ts";
 import { readObjectKey } from "../../../shared/manifest/objectKey.ts";
 import { parseDirectiveComments } from "../../../shared/manifest/parseDocument.ts";
-import type { RenderFacts } from "../../../shared/ownership/renderFacts.ts";
+import type { RenderFacts } from "../../../shared/ownership/model/renderFacts.ts";
 import { getOrCompute, memoize } from "../../../shared/util/collections.ts";
 import { type IncrementalGraph, isSameJson } from "../../io/caching/graph.ts";
 import type { DeployerObject } from "../../io/files/public.ts";

@@ -1,14 +1,14 @@
 /** Rewords or drops the findings at the line that names a remote or packed chart, since the user has no file with their field. */
 
 import { isCollection, stringAt } from "../../../shared/fieldpath/value.ts";
-import { findUnsettledField } from "../../../shared/ownership/comparison/settling.ts";
-import type { Advice, Finding, FindingStatement } from "../../../shared/ownership/finding.ts";
-import { type FieldConflict, findContestedField, predict } from "../../../shared/ownership/predict.ts";
-import type { Snapshot } from "../../../shared/ownership/snapshot.ts";
-import { compareCollections, explainEquivalentValues } from "../../../shared/ownership/text/changeText.ts";
-import { shortenDifferingValues } from "../../../shared/ownership/text/differingText.ts";
-import { findUnknownInputAffecting } from "../../../shared/ownership/unknownInputs.ts";
-import { formatOwnerNames, formatShortFieldPath } from "../../../shared/ownership/words.ts";
+import { findUnsettledField } from "../../../shared/ownership/consequences/comparison/settling.ts";
+import type { Advice, Finding, FindingStatement } from "../../../shared/ownership/model/finding.ts";
+import type { Snapshot } from "../../../shared/ownership/model/snapshot.ts";
+import { type FieldConflict, findContestedField, predict } from "../../../shared/ownership/prediction/predict.ts";
+import { findUnknownInputAffecting } from "../../../shared/ownership/prediction/unknownInputs.ts";
+import { compareCollections, explainEquivalentValues } from "../../../shared/ownership/wording/changeText.ts";
+import { shortenDifferingValues } from "../../../shared/ownership/wording/differingText.ts";
+import { formatOwnerNames, formatShortFieldPath } from "../../../shared/ownership/wording/words.ts";
 import { capitalize } from "../../../shared/util/text.ts";
 import type { AdviceContext } from "../../checks/resolutions/public.ts";
 import { onlyAddsTo } from "../../checks/resolutions/public.ts";

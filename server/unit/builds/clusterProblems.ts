@@ -1,6 +1,6 @@
 /** The render problems that depend on the cluster: it lacks an object that the deployer reads, or an API that the chart looks up. */
 import { valueAt } from "../../../shared/fieldpath/value.ts";
-import { formatObjectKey } from "../../../shared/ownership/words.ts";
+import { formatObjectKey } from "../../../shared/ownership/wording/words.ts";
 import { listUnitAndAncestors } from "../../repository/catalog/public.ts";
 import {
   deployers,

@@ -3,8 +3,8 @@
 import type { Conflict } from "../../../shared/apply/model.ts";
 import { predictApply } from "../../../shared/apply/predictApply.ts";
 import { isMap, type ValueMap } from "../../../shared/fieldpath/value.ts";
-import { isHelmManager } from "../../../shared/ownership/managers.ts";
-import type { LiveObject, Snapshot } from "../../../shared/ownership/snapshot.ts";
+import type { LiveObject, Snapshot } from "../../../shared/ownership/model/snapshot.ts";
+import { isHelmManager } from "../../../shared/ownership/owners/managers.ts";
 import { memoize } from "../../../shared/util/collections.ts";
 import type { InstalledCrd } from "../../repository/deployers/public.ts";
 import type { SnapshotDependencies } from "../analysis/snapshots.ts";

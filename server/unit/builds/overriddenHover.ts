@@ -6,8 +6,8 @@ import { isCollection, stringAt, type Value } from "../../../shared/fieldpath/va
 import { fieldPathAtOffset, findFieldLocations } from "../../../shared/manifest/locate.ts";
 import { containsOffset, type Range, rangesTouch, shiftRange } from "../../../shared/manifest/model.ts";
 import { parseYamlDocumentAt } from "../../../shared/manifest/setValue.ts";
-import type { Snapshot } from "../../../shared/ownership/snapshot.ts";
-import { formatShortValue } from "../../../shared/ownership/words.ts";
+import type { Snapshot } from "../../../shared/ownership/model/snapshot.ts";
+import { formatShortValue } from "../../../shared/ownership/wording/words.ts";
 import { jsonPointerToFieldPath, valueAtPath } from "../../../shared/typed/atPath.ts";
 import type { YamlNode } from "../../../shared/yaml/node.ts";
 import { describeFieldOwners } from "../../checks/hovers/public.ts";

@@ -1,6 +1,6 @@
 /** Runs `Deployer.preflight` for a rendered release, on what has been read of its cluster. */
 
-import { getUpToDateLiveObject } from "../../../shared/ownership/snapshot.ts";
+import { getUpToDateLiveObject } from "../../../shared/ownership/model/snapshot.ts";
 import { findBundledKind } from "../../../shared/schema/bundled.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";
 import {

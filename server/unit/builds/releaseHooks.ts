@@ -1,6 +1,6 @@
 /** Predicts the hooks of a rendered release through `Deployer.hooks`. */
 
-import { getUpToDateLiveObject } from "../../../shared/ownership/snapshot.ts";
+import { getUpToDateLiveObject } from "../../../shared/ownership/model/snapshot.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";
 import {
   findDeployer,

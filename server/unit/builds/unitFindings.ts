@@ -1,6 +1,6 @@
 /** Findings about a whole unit. Plans and the editor's diagnostics both read them here. */
 
-import type { Snapshot } from "../../../shared/ownership/snapshot.ts";
+import type { Snapshot } from "../../../shared/ownership/model/snapshot.ts";
 import { createFindingUnlessSuppressed } from "../../checks/rules/public.ts";
 import { readDeployerConfig, type UnitFindingDraft } from "../../repository/deployers/public.ts";
 import type { SnapshotDependencies } from "../analysis/snapshots.ts";

@@ -12,7 +12,7 @@ import {
   releaseSecretPrefix,
 } from "../../../shared/manifest/helmMetadata.ts";
 import { readObjectKey } from "../../../shared/manifest/objectKey.ts";
-import { toInstalledReleases, toReleaseMember } from "../../../shared/ownership/installedReleases.ts";
+import { toInstalledReleases, toReleaseMember } from "../../../shared/ownership/owners/installedReleases.ts";
 import type { HelmCapabilities, StoredRelease, StoredReleaseResult } from "../../io/cluster/ports.ts";
 import { decodeReleaseSecret, findNewestRevision, releaseStatuses, type WorkspaceFiles } from "../../io/files/public.ts";
 import { type ChartClusterLookup, getUnitEntryFile } from "../../repository/catalog/public.ts";

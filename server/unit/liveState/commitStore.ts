@@ -3,7 +3,7 @@
  * gets an answer, even if only "unreadable", so a loop that reads until nothing is missing terminates.
  */
 
-import type { CommitHistory, CommittedVersion, HistoryRequest } from "../../../shared/ownership/history/model.ts";
+import type { CommitHistory, CommittedVersion, HistoryRequest } from "../../../shared/ownership/model/history.ts";
 import { getOrCompute, memoize } from "../../../shared/util/collections.ts";
 import type { GraphInput } from "../../io/caching/graph.ts";
 import { LRUCache } from "../../io/caching/lruCache.ts";

@@ -2,7 +2,7 @@
  * Gates cluster access on consent. For a context that the user has not connected to, only the kubeconfig is read: no request is
  * sent and no program runs. The session has no other route to a cluster.
  */
-import type { ConnectableContext, LiveLookupResult } from "../../../shared/ownership/snapshot.ts";
+import type { ConnectableContext, LiveLookupResult } from "../../../shared/ownership/model/snapshot.ts";
 import type { Cluster, ClusterTarget, ObjectReadResult, TargetDescription } from "../../io/cluster/ports.ts";
 import { isWithin } from "../../io/files/public.ts";
 

@@ -4,7 +4,7 @@
  */
 
 import { listAt, stringAt, type Value } from "../../../shared/fieldpath/value.ts";
-import { findOwningHelmRelease } from "../../../shared/ownership/owningRelease.ts";
+import { findOwningHelmRelease } from "../../../shared/ownership/owners/owningRelease.ts";
 import { formatList, pluralize } from "../../../shared/util/text.ts";
 import { isSameJson } from "../../io/caching/graph.ts";
 import type { ClusterTarget, ObjectKey, ReleaseObjects } from "../../io/cluster/ports.ts";

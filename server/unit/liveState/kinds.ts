@@ -5,7 +5,7 @@
  */
 
 import { getResetFields } from "../../../shared/apply/resetFields.ts";
-import type { KindInfo } from "../../../shared/ownership/snapshot.ts";
+import type { KindInfo } from "../../../shared/ownership/model/snapshot.ts";
 import { findBundledKind } from "../../../shared/schema/bundled.ts";
 import { deducedType } from "../../../shared/schema/deduced.ts";
 import type { SchemaType } from "../../../shared/schema/model.ts";

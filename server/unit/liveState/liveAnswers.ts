@@ -2,10 +2,10 @@
 
 import { isList, isMap, stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
 import type { GapCause } from "../../../shared/manifest/gapCause.ts";
-import { updateOwnershipHistory } from "../../../shared/ownership/fields/ownershipChanges.ts";
-import { maskSecret } from "../../../shared/ownership/secrets.ts";
-import { decodeLiveObject, type LiveLookupResult, type LiveObject } from "../../../shared/ownership/snapshot.ts";
-import { getUid } from "../../../shared/ownership/text/kubectlCommands.ts";
+import { maskSecret } from "../../../shared/ownership/model/secrets.ts";
+import { decodeLiveObject, type LiveLookupResult, type LiveObject } from "../../../shared/ownership/model/snapshot.ts";
+import { updateOwnershipHistory } from "../../../shared/ownership/owners/ownershipChanges.ts";
+import { getUid } from "../../../shared/ownership/wording/kubectlCommands.ts";
 import type { Settings } from "../../../shared/settings.ts";
 import { isSameJson } from "../../io/caching/graph.ts";
 import type { ClusterKind, ObjectKey, ObjectReadResult } from "../../io/cluster/ports.ts";

@@ -4,8 +4,8 @@
  * and flagged as stale.
  */
 
-import type { LiveLookupResult } from "../../../shared/ownership/snapshot.ts";
-import { formatObjectKey } from "../../../shared/ownership/words.ts";
+import type { LiveLookupResult } from "../../../shared/ownership/model/snapshot.ts";
+import { formatObjectKey } from "../../../shared/ownership/wording/words.ts";
 import { getOrCompute } from "../../../shared/util/collections.ts";
 import { computeBackoffMs } from "../../io/async/public.ts";
 import type { Cluster, ClusterTarget, ObjectKey, ObjectReadResult } from "../../io/cluster/ports.ts";

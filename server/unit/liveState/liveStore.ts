@@ -5,7 +5,7 @@
 
 import { stringAt, type Value } from "../../../shared/fieldpath/value.ts";
 import { readObjectKey } from "../../../shared/manifest/objectKey.ts";
-import type { LiveLookupResult } from "../../../shared/ownership/snapshot.ts";
+import type { LiveLookupResult } from "../../../shared/ownership/model/snapshot.ts";
 import { getOrCompute } from "../../../shared/util/collections.ts";
 import { type Derived, isSameJson } from "../../io/caching/graph.ts";
 import { LRUCache } from "../../io/caching/lruCache.ts";

@@ -5,7 +5,7 @@
  */
 
 import { stringAt, type Value } from "../../../shared/fieldpath/value.ts";
-import { getUpToDateLiveObject, type LiveLookupResult, type Snapshot } from "../../../shared/ownership/snapshot.ts";
+import { getUpToDateLiveObject, type LiveLookupResult, type Snapshot } from "../../../shared/ownership/model/snapshot.ts";
 import type { ClusterTarget } from "../../io/cluster/ports.ts";
 import {
   type ClusterObjectId,

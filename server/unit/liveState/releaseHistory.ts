@@ -1,6 +1,6 @@
 /** What the statuses of a Helm release's revisions show. They are labels of its Secrets, so no manifest is read for this. */
 
-import type { Snapshot } from "../../../shared/ownership/snapshot.ts";
+import type { Snapshot } from "../../../shared/ownership/model/snapshot.ts";
 import type { ReleaseRevision } from "../../io/cluster/ports.ts";
 
 export type ReleaseHistory = Pick<Snapshot, "failedRevision" | "releaseHistory">;

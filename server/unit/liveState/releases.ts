@@ -15,9 +15,9 @@ import {
 } from "../../../shared/manifest/helmMetadata.ts";
 import { readObjectKey } from "../../../shared/manifest/objectKey.ts";
 import { parseDocument } from "../../../shared/manifest/parseDocument.ts";
-import type { InstalledRelease } from "../../../shared/ownership/installedReleases.ts";
-import { mayApplyManifests } from "../../../shared/ownership/managers.ts";
-import type { LiveObject, Snapshot } from "../../../shared/ownership/snapshot.ts";
+import type { LiveObject, Snapshot } from "../../../shared/ownership/model/snapshot.ts";
+import type { InstalledRelease } from "../../../shared/ownership/owners/installedReleases.ts";
+import { mayApplyManifests } from "../../../shared/ownership/owners/managers.ts";
 import { getOrCompute } from "../../../shared/util/collections.ts";
 import { type Derived, isSameJson } from "../../io/caching/graph.ts";
 import type { ClusterTarget, ObjectKey, ReleaseRevision, StoredReleaseResult } from "../../io/cluster/ports.ts";

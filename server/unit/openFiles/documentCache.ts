@@ -10,9 +10,9 @@ import type { ManifestDocument, ManifestObject } from "../../../shared/manifest/
 import { parseDocument } from "../../../shared/manifest/parseDocument.ts";
 import { nameContainsPlaceholder } from "../../../shared/manifest/placeholders.ts";
 import { readPrintedDocument } from "../../../shared/manifest/printedDocument.ts";
-import { describeHelmOrArgoHook } from "../../../shared/ownership/deployers.ts";
-import { readManifestLinks } from "../../../shared/ownership/references.ts";
-import { maskSecret, mentionsSecretKind } from "../../../shared/ownership/secrets.ts";
+import { maskSecret, mentionsSecretKind } from "../../../shared/ownership/model/secrets.ts";
+import { describeHelmOrArgoHook } from "../../../shared/ownership/owners/deployers.ts";
+import { readManifestLinks } from "../../../shared/ownership/refusals/references.ts";
 import { findBundledKind } from "../../../shared/schema/bundled.ts";
 import { readCrdKindNames } from "../../../shared/schema/fromCrd.ts";
 import { getOrCompute, groupByEachKey, memoize } from "../../../shared/util/collections.ts";

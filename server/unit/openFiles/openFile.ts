@@ -9,10 +9,10 @@ import { copyText, findDocumentStarts } from "../../../shared/manifest/documents
 import type { ApplyDirectiveComments, ManifestDocument, ManifestObject, Range } from "../../../shared/manifest/model.ts";
 import { parseDirectiveComments } from "../../../shared/manifest/parseDocument.ts";
 import type { DataKindSettings } from "../../../shared/manifest/pathRules.ts";
-import type { ConfiguredApplier } from "../../../shared/ownership/appliers/applier.ts";
-import type { ManifestLinks } from "../../../shared/ownership/references.ts";
-import type { RenderFacts } from "../../../shared/ownership/renderFacts.ts";
-import type { ManagerNameSettings, RuleSuppression, SeverityByRuleCode, Snapshot } from "../../../shared/ownership/snapshot.ts";
+import type { RenderFacts } from "../../../shared/ownership/model/renderFacts.ts";
+import type { ManagerNameSettings, RuleSuppression, SeverityByRuleCode, Snapshot } from "../../../shared/ownership/model/snapshot.ts";
+import type { ConfiguredApplier } from "../../../shared/ownership/owners/appliers/applier.ts";
+import type { ManifestLinks } from "../../../shared/ownership/refusals/references.ts";
 import { binarySearch } from "../../../shared/util/collections.ts";
 import type { Derived, GraphInput, IncrementalGraph } from "../../io/caching/graph.ts";
 import type { ClusterTarget, ObjectKey } from "../../io/cluster/ports.ts";

@@ -1,6 +1,6 @@
 /** Tracks the open files and each one's configuration: role, target cluster and applier. */
 
-import { toManagerNameSettings } from "../../../shared/ownership/managers.ts";
+import { toManagerNameSettings } from "../../../shared/ownership/owners/managers.ts";
 import { groupBy } from "../../../shared/util/collections.ts";
 import { hasSameElements, type IncrementalGraph, isSameJson } from "../../io/caching/graph.ts";
 import type { DeployerObject, FileRole, ResolvedProjectConfig, WorkspaceFiles } from "../../io/files/public.ts";

@@ -4,8 +4,8 @@
  * The kubectl equivalents are `--kubeconfig`, `--context`, `--namespace` and `--field-manager`.
  */
 
-import type { ConfiguredApplier } from "../../../shared/ownership/appliers/applier.ts";
-import type { RuleSuppression, SeverityByRuleCode, SeverityOrOff } from "../../../shared/ownership/snapshot.ts";
+import type { RuleSuppression, SeverityByRuleCode, SeverityOrOff } from "../../../shared/ownership/model/snapshot.ts";
+import type { ConfiguredApplier } from "../../../shared/ownership/owners/appliers/applier.ts";
 import type { Settings } from "../../../shared/settings.ts";
 import { getOrCompute, memoize } from "../../../shared/util/collections.ts";
 import type { IncrementalGraph } from "../../io/caching/graph.ts";

@@ -2,10 +2,15 @@
 
 import { asMap, listAt, stringAt, type Value } from "../../../shared/fieldpath/value.ts";
 import { readObjectKey } from "../../../shared/manifest/objectKey.ts";
-import { type ExclusiveKey, listExclusiveKeys, rivalsByKind, takesOverAutoscaler } from "../../../shared/ownership/exclusiveKeys.ts";
-import { decodeLiveObject, getUpToDateLiveObject } from "../../../shared/ownership/snapshot.ts";
-import { composeKubectlCommand, formatResourceArgument, toAdvisedCommand } from "../../../shared/ownership/text/kubectlCommands.ts";
-import { formatObjectKey } from "../../../shared/ownership/words.ts";
+import { decodeLiveObject, getUpToDateLiveObject } from "../../../shared/ownership/model/snapshot.ts";
+import {
+  type ExclusiveKey,
+  listExclusiveKeys,
+  rivalsByKind,
+  takesOverAutoscaler,
+} from "../../../shared/ownership/refusals/exclusiveKeys.ts";
+import { composeKubectlCommand, formatResourceArgument, toAdvisedCommand } from "../../../shared/ownership/wording/kubectlCommands.ts";
+import { formatObjectKey } from "../../../shared/ownership/wording/words.ts";
 import { getOrCompute, groupByEachKey } from "../../../shared/util/collections.ts";
 import { predecessorCollision } from "../../checks/rules/public.ts";
 import type { ListableCustomResource, ObjectKey } from "../../io/cluster/ports.ts";

@@ -1,7 +1,7 @@
 /** Says which objects a set of findings loses. Every surface that names a loss asks here, so that they all name the same objects, once. */
 
-import type { ObjectName } from "../../../shared/ownership/finding.ts";
-import { formatObjectKey } from "../../../shared/ownership/words.ts";
+import type { ObjectName } from "../../../shared/ownership/model/finding.ts";
+import { formatObjectKey } from "../../../shared/ownership/wording/words.ts";
 import { groupBy } from "../../../shared/util/collections.ts";
 import { reinstallsRelease, removesObject } from "../../checks/rules/public.ts";
 import type { PlanFinding } from "../types/findings.ts";

@@ -3,8 +3,8 @@
  */
 
 import { stringAt } from "../../../shared/fieldpath/value.ts";
-import { listOffers } from "../../../shared/ownership/references.ts";
-import { getUpToDateLiveObject } from "../../../shared/ownership/snapshot.ts";
+import { getUpToDateLiveObject } from "../../../shared/ownership/model/snapshot.ts";
+import { listOffers } from "../../../shared/ownership/refusals/references.ts";
 import { groupByEachKey } from "../../../shared/util/collections.ts";
 import { brokenReference, consequenceByUser, describeTarget } from "../../checks/rules/public.ts";
 import type { ApplySequence } from "../../repository/deployers/public.ts";

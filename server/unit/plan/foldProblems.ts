@@ -2,8 +2,8 @@
  * Merges the findings that share a cause, for display. The plans, the counts and the JSON report keep every finding.
  */
 
-import { composeFindingHeadline, composeMessageWithCommand, rewordFinding } from "../../../shared/ownership/finding.ts";
-import { formatObjectKey } from "../../../shared/ownership/words.ts";
+import { composeFindingHeadline, composeMessageWithCommand, rewordFinding } from "../../../shared/ownership/model/finding.ts";
+import { formatObjectKey } from "../../../shared/ownership/wording/words.ts";
 import { groupBy } from "../../../shared/util/collections.ts";
 import { formatCount, formatList } from "../../../shared/util/text.ts";
 import { recreatesObject, reinstallsRelease, removesObject } from "../../checks/rules/public.ts";

@@ -3,7 +3,7 @@
  * is one, no report or view says that nothing changes.
  */
 
-import { formatObjectKey } from "../../../shared/ownership/words.ts";
+import { formatObjectKey } from "../../../shared/ownership/wording/words.ts";
 import { formatCount, formatList } from "../../../shared/util/text.ts";
 import type { ChangedFile } from "../types/changedFiles.ts";
 import type { Plan, UnappliedChange } from "../types/plan.ts";

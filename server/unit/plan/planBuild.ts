@@ -1,6 +1,6 @@
 /** Plans a rendered unit: the rendering is analyzed like a file, and its source map leads back to the user's files. */
 
-import { formatObjectKey } from "../../../shared/ownership/words.ts";
+import { formatObjectKey } from "../../../shared/ownership/wording/words.ts";
 import { formatCount } from "../../../shared/util/text.ts";
 import { buildFails, releaseBlocked, removesField } from "../../checks/rules/public.ts";
 import { toolPathEnvVariables } from "../../io/files/public.ts";

@@ -2,8 +2,8 @@
 
 import { isSatisfiedByLive } from "../../../shared/fieldpath/compare.ts";
 import { isMap, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
-import type { LiveObject } from "../../../shared/ownership/snapshot.ts";
-import { formatObjectKey } from "../../../shared/ownership/words.ts";
+import type { LiveObject } from "../../../shared/ownership/model/snapshot.ts";
+import { formatObjectKey } from "../../../shared/ownership/wording/words.ts";
 import { getToolProfile, type NotCheckedReason } from "../../repository/deployers/public.ts";
 import type { UnitBuild } from "../builds/builds.ts";
 import { type ChartCrd, listChartCrds } from "../builds/chartCrds.ts";

@@ -1,5 +1,5 @@
 import { stringAt } from "../../../shared/fieldpath/value.ts";
-import { decodeLiveObject } from "../../../shared/ownership/snapshot.ts";
+import { decodeLiveObject } from "../../../shared/ownership/model/snapshot.ts";
 import { compareByDataLoss, deletionLosesData } from "../../checks/rules/public.ts";
 import type { NotCheckedReason, SourceLocation } from "../../repository/deployers/public.ts";
 import type { Removals } from "../analysis/pruning.ts";

@@ -3,8 +3,8 @@
 import type { FieldPath } from "../../../shared/fieldpath/pathElement.ts";
 import { findFieldLocations } from "../../../shared/manifest/locate.ts";
 import { type Range, shiftRange } from "../../../shared/manifest/model.ts";
-import type { Snapshot } from "../../../shared/ownership/snapshot.ts";
-import { formatObjectKey } from "../../../shared/ownership/words.ts";
+import type { Snapshot } from "../../../shared/ownership/model/snapshot.ts";
+import { formatObjectKey } from "../../../shared/ownership/wording/words.ts";
 import { formatCount, formatList } from "../../../shared/util/text.ts";
 import type { SourceLocation } from "../../repository/deployers/public.ts";
 import { explainUncompared } from "../analysis/hooks.ts";

@@ -4,8 +4,8 @@
  */
 
 import { printPath } from "../../../shared/fieldpath/printPath.ts";
-import { rewordFinding } from "../../../shared/ownership/finding.ts";
-import { oldErrorNote } from "../../../shared/ownership/words.ts";
+import { rewordFinding } from "../../../shared/ownership/model/finding.ts";
+import { oldErrorNote } from "../../../shared/ownership/wording/words.ts";
 import { groupBy } from "../../../shared/util/collections.ts";
 import { deployerOption, unusedFile } from "../../checks/rules/public.ts";
 import { type Revision, toWorkingTreePath } from "../../io/files/public.ts";

@@ -3,7 +3,7 @@ import { isList, isMap, type Value } from "../../../shared/fieldpath/value.ts";
 import { splitDocuments } from "../../../shared/manifest/documents.ts";
 import type { Range } from "../../../shared/manifest/model.ts";
 import { parseDocument } from "../../../shared/manifest/parseDocument.ts";
-import { maskSecret, mentionsSecretKind } from "../../../shared/ownership/secrets.ts";
+import { maskSecret, mentionsSecretKind } from "../../../shared/ownership/model/secrets.ts";
 import { resolveAlias, type YamlNode } from "../../../shared/yaml/node.ts";
 
 export function redactSecrets(text: string): string {

@@ -3,10 +3,10 @@
 import { equalValues } from "../../../shared/fieldpath/compare.ts";
 import type { FieldPath } from "../../../shared/fieldpath/pathElement.ts";
 import { hasPlaceholderAtOrBelow } from "../../../shared/manifest/placeholders.ts";
-import { randomInputName } from "../../../shared/ownership/renderFacts.ts";
-import { isSimulated, type Snapshot } from "../../../shared/ownership/snapshot.ts";
-import { findUnknownInputAffecting } from "../../../shared/ownership/unknownInputs.ts";
-import { predictStateAfter } from "../../../shared/ownership/writes/stateAfter.ts";
+import { predictStateAfter } from "../../../shared/ownership/consequences/stateAfter.ts";
+import { randomInputName } from "../../../shared/ownership/model/renderFacts.ts";
+import { isSimulated, type Snapshot } from "../../../shared/ownership/model/snapshot.ts";
+import { findUnknownInputAffecting } from "../../../shared/ownership/prediction/unknownInputs.ts";
 import { valueAtPath } from "../../../shared/typed/atPath.ts";
 import { findUndeployedReason } from "../../checks/rules/public.ts";
 import type { BeforeAfterStates } from "../types/plan.ts";

@@ -1,5 +1,5 @@
 /** Turns a unit's run into its plan. This is the only place that words a predicted finding by what becomes of its object or unit. */
-import { type Finding, type FindingVerdict, rewordFinding } from "../../../shared/ownership/finding.ts";
+import { type Finding, type FindingVerdict, rewordFinding } from "../../../shared/ownership/model/finding.ts";
 import { ignoredEdit, removesObject, sharedObject } from "../../checks/rules/public.ts";
 import type { UnitFinding } from "../types/findings.ts";
 import type { Plan, PlannedObject, PredictedUnit, RuleSettings } from "../types/plan.ts";

@@ -5,6 +5,7 @@
  */
 
 import type { Value } from "../../../shared/fieldpath/value.ts";
+import { getUpToDateLiveObject, isSimulated, type LiveLookupResult } from "../../../shared/ownership/model/snapshot.ts";
 import {
   hasLinks,
   isOperated,
@@ -13,8 +14,7 @@ import {
   type Offer,
   type Reference,
   type Target,
-} from "../../../shared/ownership/references.ts";
-import { getUpToDateLiveObject, isSimulated, type LiveLookupResult } from "../../../shared/ownership/snapshot.ts";
+} from "../../../shared/ownership/refusals/references.ts";
 import { groupBy } from "../../../shared/util/collections.ts";
 import type { ClusterTarget, ObjectKey } from "../../io/cluster/ports.ts";
 import type { LiveObjectStore } from "../liveState/liveStore.ts";

@@ -4,7 +4,7 @@ import { pathToFileURL } from "node:url";
 import { printPath } from "../../../shared/fieldpath/printPath.ts";
 import type { Position } from "../../../shared/manifest/lineIndex.ts";
 import type { Range } from "../../../shared/manifest/model.ts";
-import type { Finding } from "../../../shared/ownership/finding.ts";
+import type { Finding } from "../../../shared/ownership/model/finding.ts";
 import type { FileLocation } from "../../../shared/protocol/preview.ts";
 import { createNameDeduplicator } from "../../../shared/util/collections.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";

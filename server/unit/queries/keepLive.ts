@@ -4,9 +4,9 @@ import type { FieldPath } from "../../../shared/fieldpath/pathElement.ts";
 import { listScalarTexts, stringAt } from "../../../shared/fieldpath/value.ts";
 import { applyEdits, computeSpanningEdit } from "../../../shared/manifest/applyEdits.ts";
 import { shiftEdits, type TextEdit } from "../../../shared/manifest/model.ts";
-import { findManualEdits } from "../../../shared/ownership/fields/manualEdits.ts";
-import { getUpToDateLiveObject, type Snapshot } from "../../../shared/ownership/snapshot.ts";
-import { formatObjectKey, formatOwnerNames, formatShortFieldPath, formatShortValue } from "../../../shared/ownership/words.ts";
+import { getUpToDateLiveObject, type Snapshot } from "../../../shared/ownership/model/snapshot.ts";
+import { findManualEdits } from "../../../shared/ownership/prediction/fields/manualEdits.ts";
+import { formatObjectKey, formatOwnerNames, formatShortFieldPath, formatShortValue } from "../../../shared/ownership/wording/words.ts";
 import { groupBy } from "../../../shared/util/collections.ts";
 import { formatList } from "../../../shared/util/text.ts";
 import {

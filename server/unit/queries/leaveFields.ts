@@ -1,6 +1,6 @@
 /** Helpers for the fixes that are verified by rendering: the unit to edit, its open texts, and its file edits. */
 
-import type { Snapshot } from "../../../shared/ownership/snapshot.ts";
+import type { Snapshot } from "../../../shared/ownership/model/snapshot.ts";
 import { computeTextEdits } from "../../checks/fixes/public.ts";
 import type { RenderedUnit } from "../../repository/catalog/public.ts";
 import type { UnitBuild } from "../builds/builds.ts";

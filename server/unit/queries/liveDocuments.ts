@@ -5,8 +5,8 @@
 
 import { fieldPathAtOffset } from "../../../shared/manifest/locate.ts";
 import type { BeforeAfterPreview, LiveObjectResponse, LiveObjectUnavailable } from "../../../shared/messages.ts";
-import type { LiveLookupResult, Snapshot } from "../../../shared/ownership/snapshot.ts";
-import { describeLiveSource } from "../../../shared/ownership/words.ts";
+import type { LiveLookupResult, Snapshot } from "../../../shared/ownership/model/snapshot.ts";
+import { describeLiveSource } from "../../../shared/ownership/wording/words.ts";
 import { buildMigrationDiff, type LiveObjectWithSchema } from "../../checks/printers/public.ts";
 import { raceAbort } from "../../io/async/public.ts";
 import { listObjects } from "../analysis/fileObjects.ts";

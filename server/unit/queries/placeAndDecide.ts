@@ -1,7 +1,7 @@
 /** The stages of a unit that need its session's live objects: where it runs, and what its deployer decides. */
 
 import { valueAt } from "../../../shared/fieldpath/value.ts";
-import { getUpToDateLiveObject } from "../../../shared/ownership/snapshot.ts";
+import { getUpToDateLiveObject } from "../../../shared/ownership/model/snapshot.ts";
 import { readDeployerConfig } from "../../repository/deployers/public.ts";
 import type { OpenFile } from "../openFiles/openFile.ts";
 import { setAside } from "../plan/otherCluster.ts";

@@ -1,7 +1,7 @@
 /** "Fix all", "Remove Fields I Don't Own" and `fix --keep-live` for every file of a unit. */
 
 import { applyEdits, computeSpanningEdit } from "../../../shared/manifest/applyEdits.ts";
-import { findUnsettledField } from "../../../shared/ownership/comparison/settling.ts";
+import { findUnsettledField } from "../../../shared/ownership/consequences/comparison/settling.ts";
 import { computeTextEdits, listPreferredFixes } from "../../checks/fixes/public.ts";
 import { isSettledByDryRun, staysOutOfSync } from "../../checks/rules/public.ts";
 import { hasFieldSetInFile } from "../../repository/render/public.ts";

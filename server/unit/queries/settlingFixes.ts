@@ -5,8 +5,8 @@
 
 import { printPath } from "../../../shared/fieldpath/printPath.ts";
 import { type Range, rangesTouch } from "../../../shared/manifest/model.ts";
-import { findUnsettledField, type UnsettledField } from "../../../shared/ownership/comparison/settling.ts";
-import type { Snapshot } from "../../../shared/ownership/snapshot.ts";
+import { findUnsettledField, type UnsettledField } from "../../../shared/ownership/consequences/comparison/settling.ts";
+import type { Snapshot } from "../../../shared/ownership/model/snapshot.ts";
 import { getOrCompute, memoize } from "../../../shared/util/collections.ts";
 import { findDispute, listProposals } from "../../checks/resolutions/public.ts";
 import type { Rendering } from "../../repository/render/public.ts";

@@ -2,9 +2,9 @@
 
 import { stringAt, type Value } from "../../../shared/fieldpath/value.ts";
 import { readObjectKey } from "../../../shared/manifest/objectKey.ts";
-import { getUpToDateLiveObject } from "../../../shared/ownership/snapshot.ts";
-import { formatObjectKey } from "../../../shared/ownership/words.ts";
-import { getClusterLookupNamespace } from "../../../shared/ownership/writes/sentObject.ts";
+import { getUpToDateLiveObject } from "../../../shared/ownership/model/snapshot.ts";
+import { getClusterLookupNamespace } from "../../../shared/ownership/prediction/sentObject.ts";
+import { formatObjectKey } from "../../../shared/ownership/wording/words.ts";
 import { getOrCompute } from "../../../shared/util/collections.ts";
 import { formatList } from "../../../shared/util/text.ts";
 import type { ClusterTarget, ListFailure, ObjectKey, ObjectList } from "../../io/cluster/ports.ts";

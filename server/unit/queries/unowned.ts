@@ -1,6 +1,6 @@
 /** "Remove Fields I Don't Own" for an open file: finds the plain file, overlay or release that is meant, and plans the removal for it. */
 
-import { formatShortFieldPath } from "../../../shared/ownership/words.ts";
+import { formatShortFieldPath } from "../../../shared/ownership/wording/words.ts";
 import type { UnitChoice } from "../../../shared/protocol/review.ts";
 import { formatList } from "../../../shared/util/text.ts";
 import { joinCommandsToRunFirst } from "../analysis/commandFixes.ts";

@@ -2,7 +2,7 @@
 import { listAt, stringAt, type Value } from "../../../shared/fieldpath/value.ts";
 import { splitDocuments } from "../../../shared/manifest/documents.ts";
 import type { Range } from "../../../shared/manifest/model.ts";
-import { listOffers, listReferences, type Target } from "../../../shared/ownership/references.ts";
+import { listOffers, listReferences, type Target } from "../../../shared/ownership/refusals/references.ts";
 import { getFields, type LocatedValue, listItems, locateValue, parseDocumentsIfValid } from "../../repository/render/public.ts";
 
 export interface WrittenLink extends Omit<Target, "pointer"> {

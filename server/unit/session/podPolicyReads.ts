@@ -1,9 +1,9 @@
 import { stringAt } from "../../../shared/fieldpath/value.ts";
-import { findTemplateKeys, getPodField } from "../../../shared/ownership/admission/model.ts";
-import { findWorkloadWithNewPods } from "../../../shared/ownership/admission/newPods.ts";
-import { listRaisedCharges } from "../../../shared/ownership/admission/objectQuotas.ts";
-import { dependsOnServerVersion, mayDependOnServerVersion } from "../../../shared/ownership/admission/podSecurity.ts";
-import { isSimulated } from "../../../shared/ownership/snapshot.ts";
+import { findTemplateKeys, getPodField } from "../../../shared/ownership/model/admission.ts";
+import { isSimulated } from "../../../shared/ownership/model/snapshot.ts";
+import { findWorkloadWithNewPods } from "../../../shared/ownership/refusals/admission/newPods.ts";
+import { listRaisedCharges } from "../../../shared/ownership/refusals/admission/objectQuotas.ts";
+import { dependsOnServerVersion, mayDependOnServerVersion } from "../../../shared/ownership/refusals/admission/podSecurity.ts";
 import { getOrCompute, memoize } from "../../../shared/util/collections.ts";
 import type { Cluster, ObjectList, ObjectReadResult } from "../../io/cluster/ports.ts";
 import type { FileAnalyzer } from "../analysis/analysis.ts";

@@ -3,7 +3,7 @@
  * objects. Queries never wait for these reads. In interactive use, objects are then watched, or polled if they can't be.
  */
 
-import type { LiveLookupResult } from "../../../shared/ownership/snapshot.ts";
+import type { LiveLookupResult } from "../../../shared/ownership/model/snapshot.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";
 import { readUntilNoNewObjects } from "../analysis/cascade.ts";
 import { listObjects } from "../analysis/fileObjects.ts";

@@ -2,7 +2,7 @@
 
 import type { Position } from "../../../shared/manifest/lineIndex.ts";
 import type { ObjectKey, Range } from "../../../shared/manifest/model.ts";
-import type { Finding } from "../../../shared/ownership/finding.ts";
+import type { Finding } from "../../../shared/ownership/model/finding.ts";
 import type { Fix } from "../../checks/fixes/public.ts";
 import type { SourceLocation } from "../../repository/deployers/public.ts";
 import type { DisablingChartValue } from "../../repository/render/public.ts";

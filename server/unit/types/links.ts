@@ -3,8 +3,8 @@
  */
 import type { FieldPath } from "../../../shared/fieldpath/pathElement.ts";
 import type { Range } from "../../../shared/manifest/model.ts";
-import type { Offer, Reference } from "../../../shared/ownership/references.ts";
-import type { Snapshot } from "../../../shared/ownership/snapshot.ts";
+import type { Snapshot } from "../../../shared/ownership/model/snapshot.ts";
+import type { Offer, Reference } from "../../../shared/ownership/refusals/references.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";
 import type { SourceLocation } from "../../repository/deployers/public.ts";
 

@@ -9,9 +9,9 @@ import type { HelmRelease } from "../../../shared/manifest/helmMetadata.ts";
 import type { LineIndex, Position } from "../../../shared/manifest/lineIndex.ts";
 import type { TextEdit } from "../../../shared/manifest/model.ts";
 import type { PlannedDryRun } from "../../../shared/messages.ts";
-import type { PrunePolicy } from "../../../shared/ownership/applyPolicy.ts";
-import type { Finding } from "../../../shared/ownership/finding.ts";
-import type { FinalApplyOutcome } from "../../../shared/ownership/outcome.ts";
+import type { ObjectState } from "../../../shared/ownership/consequences/stateAfter.ts";
+import type { PrunePolicy } from "../../../shared/ownership/model/applyPolicy.ts";
+import type { Finding } from "../../../shared/ownership/model/finding.ts";
 import type {
   Applier,
   KindInfo,
@@ -20,9 +20,9 @@ import type {
   ManagerNameSettings,
   RefreshFailure,
   Snapshot,
-} from "../../../shared/ownership/snapshot.ts";
-import type { DryRunVerification } from "../../../shared/ownership/verification.ts";
-import type { ObjectState } from "../../../shared/ownership/writes/stateAfter.ts";
+} from "../../../shared/ownership/model/snapshot.ts";
+import type { DryRunVerification } from "../../../shared/ownership/prediction/verification.ts";
+import type { FinalApplyOutcome } from "../../../shared/ownership/refusals/outcome.ts";
 import type { SchemaType } from "../../../shared/schema/model.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";
 import type { CommitView, Revision } from "../../io/files/public.ts";

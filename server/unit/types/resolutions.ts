@@ -2,8 +2,8 @@
 
 import type { Intent } from "../../../shared/intents.ts";
 import type { ObjectKey } from "../../../shared/manifest/model.ts";
-import type { ChangedBy } from "../../../shared/ownership/authorship.ts";
-import type { AdvisedCommand, Finding } from "../../../shared/ownership/finding.ts";
+import type { AdvisedCommand, Finding } from "../../../shared/ownership/model/finding.ts";
+import type { ChangedBy } from "../../../shared/ownership/prediction/history/authorship.ts";
 import type { Consequence, Dispute, LaterEdit, NextApply, OptionText } from "../../checks/resolutions/public.ts";
 import type { FileEdits } from "./fileEdits.ts";
 

@@ -3,9 +3,9 @@
 import type { GapCause } from "../../../shared/manifest/gapCause.ts";
 import type { Range } from "../../../shared/manifest/model.ts";
 import type { LiveObjectUnavailable, PlannedDryRun } from "../../../shared/messages.ts";
-import type { PodPolicyChange } from "../../../shared/ownership/admission/model.ts";
-import type { LiveLookupResult, Snapshot } from "../../../shared/ownership/snapshot.ts";
-import type { WriteRequest } from "../../../shared/ownership/writes/predictWrite.ts";
+import type { WriteRequest } from "../../../shared/ownership/consequences/predictWrite.ts";
+import type { PodPolicyChange } from "../../../shared/ownership/model/admission.ts";
+import type { LiveLookupResult, Snapshot } from "../../../shared/ownership/model/snapshot.ts";
 import type { Settings } from "../../../shared/settings.ts";
 import type { HoverAction } from "../../checks/hovers/public.ts";
 import type { WriteExplanation } from "../../checks/printers/public.ts";

@@ -1,6 +1,6 @@
 import type { FieldPath } from "../../../shared/fieldpath/pathElement.ts";
 import type { Range, TextEdit } from "../../../shared/manifest/model.ts";
-import type { AdvisedCommand } from "../../../shared/ownership/finding.ts";
+import type { AdvisedCommand } from "../../../shared/ownership/model/finding.ts";
 import type { ReviewFocus, UnitChoice, VerdictAfterEdits } from "../../../shared/protocol/review.ts";
 import type { UnownedField } from "../../checks/fixes/public.ts";
 import type { FileEdits } from "./fileEdits.ts";

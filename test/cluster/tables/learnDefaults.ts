@@ -5,7 +5,7 @@
 import { equalValues } from "../../../shared/fieldpath/compare.ts";
 import { printJson } from "../../../shared/fieldpath/json.ts";
 import { isList, isMap, type Value, type ValueMap } from "../../../shared/fieldpath/value.ts";
-import { classifySiblingField, type DefaultRule, type RecordedServerDefaults } from "../../../shared/ownership/writes/defaults.ts";
+import { classifySiblingField, type DefaultRule, type RecordedServerDefaults } from "../../../shared/ownership/model/defaults.ts";
 import { getGoSerializationRules } from "../../../shared/schema/goFields.ts";
 import type { SchemaType } from "../../../shared/schema/model.ts";
 import { getFieldType, getListItemType, resolveSchemaType } from "../../../shared/schema/resolve.ts";

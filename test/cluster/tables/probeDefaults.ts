@@ -3,7 +3,7 @@
  * server's answer with one field removed, as when an apply no longer sets it.
  */
 import { parseJson } from "../../../shared/fieldpath/json.ts";
-import type { RecordedServerDefaults } from "../../../shared/ownership/writes/defaults.ts";
+import type { RecordedServerDefaults } from "../../../shared/ownership/model/defaults.ts";
 import type { SchemaType } from "../../../shared/schema/model.ts";
 import type { ClusterClient, ClusterObject } from "../connect.ts";
 import { learn, type Observation, observe } from "./learnDefaults.ts";

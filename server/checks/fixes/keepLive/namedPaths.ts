@@ -2,7 +2,7 @@
 import type { FieldPath, PathElement } from "../../../../shared/fieldpath/pathElement.ts";
 import { printPath } from "../../../../shared/fieldpath/printPath.ts";
 import type { Value } from "../../../../shared/fieldpath/value.ts";
-import { formatShortFieldPath } from "../../../../shared/ownership/words.ts";
+import { formatShortFieldPath } from "../../../../shared/ownership/wording/words.ts";
 import type { SchemaType } from "../../../../shared/schema/model.ts";
 import { listValueChildren } from "../../../../shared/typed/atPath.ts";
 

@@ -16,8 +16,8 @@ import {
   withValueAtKeyPath,
 } from "../../../../shared/manifest/setValue.ts";
 import { buildValueWriteEdits, type FieldValueWrite } from "../../../../shared/manifest/writeValues.ts";
-import { describeMaskTokens } from "../../../../shared/ownership/secrets.ts";
-import { getUpToDateLiveObject, type Snapshot } from "../../../../shared/ownership/snapshot.ts";
+import { describeMaskTokens } from "../../../../shared/ownership/model/secrets.ts";
+import { getUpToDateLiveObject, type Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
 import type { SchemaType } from "../../../../shared/schema/model.ts";
 import { findExistingPathPrefix, listValueChildren, typeAtPath, valueAtPath } from "../../../../shared/typed/atPath.ts";
 import { computeTextEdits } from "../textEdits.ts";

@@ -1,6 +1,6 @@
 import type { FieldPath } from "../../../../shared/fieldpath/pathElement.ts";
-import type { Advice } from "../../../../shared/ownership/finding.ts";
-import type { Snapshot } from "../../../../shared/ownership/snapshot.ts";
+import type { Advice } from "../../../../shared/ownership/model/finding.ts";
+import type { Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
 import { isSecretData, separateSecretInstruction } from "./secrets.ts";
 
 /**

@@ -4,10 +4,10 @@
  */
 
 import { stringAt, type Value, valueAt } from "../../../../shared/fieldpath/value.ts";
-import { isDataLoss, judgeDeletion, listClaimTemplateNames } from "../../../../shared/ownership/data/judgeDeletion.ts";
-import type { DataEvidence, DataFate } from "../../../../shared/ownership/data/model.ts";
-import { getManagerDisplayName } from "../../../../shared/ownership/managers.ts";
-import { getUpToDateLiveObject, type Snapshot } from "../../../../shared/ownership/snapshot.ts";
+import { isDataLoss, judgeDeletion, listClaimTemplateNames } from "../../../../shared/ownership/consequences/data/judgeDeletion.ts";
+import type { DataEvidence, DataFate } from "../../../../shared/ownership/model/data.ts";
+import { getUpToDateLiveObject, type Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
+import { getManagerDisplayName } from "../../../../shared/ownership/owners/managers.ts";
 import { formatList } from "../../../../shared/util/text.ts";
 import { listFilledSecretKeys } from "./secrets.ts";
 

@@ -4,9 +4,9 @@ import { encodeManagedFields, serializeManagerIdentity } from "../../../../share
 import type { ManagedFieldsEntry } from "../../../../shared/apply/model.ts";
 import { union } from "../../../../shared/fieldpath/set.ts";
 import { listAt, type Value, valueAt } from "../../../../shared/fieldpath/value.ts";
-import type { AdvisedCommand } from "../../../../shared/ownership/finding.ts";
-import type { Snapshot } from "../../../../shared/ownership/snapshot.ts";
-import { buildPatchCommand, createPatchOperation, toKubectlObjectTarget } from "../../../../shared/ownership/text/kubectlCommands.ts";
+import type { AdvisedCommand } from "../../../../shared/ownership/model/finding.ts";
+import type { Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
+import { buildPatchCommand, createPatchOperation, toKubectlObjectTarget } from "../../../../shared/ownership/wording/kubectlCommands.ts";
 import { groupBy } from "../../../../shared/util/collections.ts";
 
 /**

@@ -5,13 +5,13 @@
 
 import { equalPaths, fieldPath } from "../../../../shared/fieldpath/pathElement.ts";
 import { printPath } from "../../../../shared/fieldpath/printPath.ts";
-import { deletesClaims } from "../../../../shared/ownership/data/judgeDeletion.ts";
-import { findInjectedPlaceholders, isFilledByClusterIfOmitted } from "../../../../shared/ownership/fields/injectedFields.ts";
-import type { Advice, Finding } from "../../../../shared/ownership/finding.ts";
-import type { FieldConflict } from "../../../../shared/ownership/predict.ts";
-import { classifyManager } from "../../../../shared/ownership/roles.ts";
-import { getUpToDateLiveObject, type Snapshot } from "../../../../shared/ownership/snapshot.ts";
-import { formatShortFieldPath } from "../../../../shared/ownership/words.ts";
+import { deletesClaims } from "../../../../shared/ownership/consequences/data/judgeDeletion.ts";
+import type { Advice, Finding } from "../../../../shared/ownership/model/finding.ts";
+import { getUpToDateLiveObject, type Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
+import { classifyManager } from "../../../../shared/ownership/owners/roles.ts";
+import { findInjectedPlaceholders, isFilledByClusterIfOmitted } from "../../../../shared/ownership/prediction/fields/injectedFields.ts";
+import type { FieldConflict } from "../../../../shared/ownership/prediction/predict.ts";
+import { formatShortFieldPath } from "../../../../shared/ownership/wording/words.ts";
 import { isEmptySecretValue, listFilledSecretKeys, wasWrittenByPerson } from "./secrets.ts";
 
 /** An injector's string that is longer than this is taken to be a certificate or a key rather than a setting. */

@@ -6,13 +6,13 @@
 import { isSatisfiedByLive } from "../../../../shared/fieldpath/compare.ts";
 import type { FieldPath } from "../../../../shared/fieldpath/pathElement.ts";
 import { isList, isMap } from "../../../../shared/fieldpath/value.ts";
-import { hasEditBesideIgnoredFields } from "../../../../shared/ownership/comparison/settling.ts";
-import { hasItemsToKeep } from "../../../../shared/ownership/controllers.ts";
-import { findListIgnoredForManager, type ListIgnoredForManager } from "../../../../shared/ownership/fields/hiddenListEdits.ts";
-import { hasOwnChange, isEditedByUser } from "../../../../shared/ownership/mergeBase.ts";
-import { findContestedField } from "../../../../shared/ownership/predict.ts";
-import type { Snapshot } from "../../../../shared/ownership/snapshot.ts";
-import { formatOwnerNames, formatShortFieldPath } from "../../../../shared/ownership/words.ts";
+import { hasEditBesideIgnoredFields } from "../../../../shared/ownership/consequences/comparison/settling.ts";
+import { hasItemsToKeep } from "../../../../shared/ownership/consequences/controllers.ts";
+import type { Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
+import { findListIgnoredForManager, type ListIgnoredForManager } from "../../../../shared/ownership/prediction/fields/hiddenListEdits.ts";
+import { hasOwnChange, isEditedByUser } from "../../../../shared/ownership/prediction/history/mergeBase.ts";
+import { findContestedField } from "../../../../shared/ownership/prediction/predict.ts";
+import { formatOwnerNames, formatShortFieldPath } from "../../../../shared/ownership/wording/words.ts";
 import { formatList } from "../../../../shared/util/text.ts";
 
 export function hasPendingEdit(snapshot: Snapshot, path: FieldPath): boolean {

@@ -1,11 +1,11 @@
 /** Advises on a change to an immutable field, by kind and tool. Invariant: deleting is never advised where it can lose data. */
 
 import { isMap, valueAt } from "../../../../shared/fieldpath/value.ts";
-import { deletesClaims } from "../../../../shared/ownership/data/judgeDeletion.ts";
-import type { Advice, FindingStatement } from "../../../../shared/ownership/finding.ts";
-import { isHelmManager } from "../../../../shared/ownership/managers.ts";
-import { getUpToDateLiveObject, type Snapshot } from "../../../../shared/ownership/snapshot.ts";
-import type { ImmutableFieldChange } from "../../../../shared/ownership/validation/immutable.ts";
+import { deletesClaims } from "../../../../shared/ownership/consequences/data/judgeDeletion.ts";
+import type { Advice, FindingStatement } from "../../../../shared/ownership/model/finding.ts";
+import { getUpToDateLiveObject, type Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
+import { isHelmManager } from "../../../../shared/ownership/owners/managers.ts";
+import type { ImmutableFieldChange } from "../../../../shared/ownership/refusals/validation/immutable.ts";
 import { findBundledKind } from "../../../../shared/schema/bundled.ts";
 import { findAbandonedClaims, readReplicas } from "./dataLoss.ts";
 import { buildKubectlPipeline } from "./tool.ts";

@@ -6,10 +6,10 @@
 
 import type { FieldPath } from "../../../../shared/fieldpath/pathElement.ts";
 import { printPath } from "../../../../shared/fieldpath/printPath.ts";
-import { isEditedByUser } from "../../../../shared/ownership/mergeBase.ts";
-import type { FieldConflict } from "../../../../shared/ownership/predict.ts";
-import { classifyManager } from "../../../../shared/ownership/roles.ts";
-import type { Snapshot } from "../../../../shared/ownership/snapshot.ts";
+import type { Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
+import { classifyManager } from "../../../../shared/ownership/owners/roles.ts";
+import { isEditedByUser } from "../../../../shared/ownership/prediction/history/mergeBase.ts";
+import type { FieldConflict } from "../../../../shared/ownership/prediction/predict.ts";
 import { isFromChart } from "./charts.ts";
 
 export function isWebhookFailurePolicy({ object }: Snapshot, path: FieldPath): boolean {

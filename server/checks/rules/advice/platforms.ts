@@ -4,10 +4,10 @@ import type { ManagerIdentity } from "../../../../shared/apply/model.ts";
 import { fieldPath } from "../../../../shared/fieldpath/pathElement.ts";
 import { stringAt } from "../../../../shared/fieldpath/value.ts";
 import type { FieldValueWrite } from "../../../../shared/manifest/writeValues.ts";
-import type { Advice } from "../../../../shared/ownership/finding.ts";
-import { hasManagerTrait } from "../../../../shared/ownership/managers.ts";
-import type { ManagerTrait } from "../../../../shared/ownership/managerTable.ts";
-import type { Snapshot } from "../../../../shared/ownership/snapshot.ts";
+import type { Advice } from "../../../../shared/ownership/model/finding.ts";
+import type { Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
+import { hasManagerTrait } from "../../../../shared/ownership/owners/managers.ts";
+import type { ManagerTrait } from "../../../../shared/ownership/owners/managerTable.ts";
 import { adviseForce } from "./force.ts";
 import { getForceOption } from "./tool.ts";
 

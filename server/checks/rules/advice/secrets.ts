@@ -4,11 +4,11 @@ import type { ManagedFieldsEntry } from "../../../../shared/apply/model.ts";
 import { type FieldPath, fieldPath, isAtOrBelow } from "../../../../shared/fieldpath/pathElement.ts";
 import { has } from "../../../../shared/fieldpath/set.ts";
 import { isMap, listAt, stringAt, type Value, valueAt } from "../../../../shared/fieldpath/value.ts";
-import { findKnownManager, hasManagerTrait, isBackupTool, writesWholeObjects } from "../../../../shared/ownership/managers.ts";
-import { readLastAppliedObject } from "../../../../shared/ownership/owners.ts";
-import { getManagerRole, type RoleContext } from "../../../../shared/ownership/roles.ts";
-import { hasSecretKind, mergeStringDataIntoData, readMaskedByteLength } from "../../../../shared/ownership/secrets.ts";
-import { decodeLiveObject, type Snapshot } from "../../../../shared/ownership/snapshot.ts";
+import { hasSecretKind, mergeStringDataIntoData, readMaskedByteLength } from "../../../../shared/ownership/model/secrets.ts";
+import { decodeLiveObject, type Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
+import { findKnownManager, hasManagerTrait, isBackupTool, writesWholeObjects } from "../../../../shared/ownership/owners/managers.ts";
+import { readLastAppliedObject } from "../../../../shared/ownership/owners/owners.ts";
+import { getManagerRole, type RoleContext } from "../../../../shared/ownership/owners/roles.ts";
 
 export interface FilledSecretKey {
   readonly key: string;

@@ -1,16 +1,16 @@
 /** Builds the flags and kubectl commands that appear in advice text. A deployer's own options are in `ApplyPolicy.advice`. */
 
 import { stringAt } from "../../../../shared/fieldpath/value.ts";
-import type { CommandEffect } from "../../../../shared/ownership/commandEffect.ts";
-import type { AdvisedCommand } from "../../../../shared/ownership/finding.ts";
-import { getForceConflictsOption } from "../../../../shared/ownership/managers.ts";
-import type { Snapshot } from "../../../../shared/ownership/snapshot.ts";
+import type { CommandEffect } from "../../../../shared/ownership/model/commandEffect.ts";
+import type { AdvisedCommand } from "../../../../shared/ownership/model/finding.ts";
+import type { Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
+import { getForceConflictsOption } from "../../../../shared/ownership/owners/managers.ts";
 import {
   composeCommandLine,
   composeKubectlCommand,
   formatResourceArgument,
   toAdvisedCommand,
-} from "../../../../shared/ownership/text/kubectlCommands.ts";
+} from "../../../../shared/ownership/wording/kubectlCommands.ts";
 
 /** The flag or option that overrides conflicts, on one line; undefined where none is known. */
 export function getForceOption({ applier }: Snapshot): string | undefined {

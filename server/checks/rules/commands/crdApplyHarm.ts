@@ -1,8 +1,8 @@
 /** Judges a forced apply of a chart's CRDs. `spec.versions` is atomic, so the chart's versions and schemas replace the cluster's. */
 
 import { asMap, isMap, maxNestingDepth, stringAt, type Value, type ValueMap, valueAt } from "../../../../shared/fieldpath/value.ts";
-import type { AppliedCrd } from "../../../../shared/ownership/commandEffect.ts";
-import { listCrdVersions } from "../../../../shared/ownership/crdMerging.ts";
+import type { AppliedCrd } from "../../../../shared/ownership/model/commandEffect.ts";
+import { listCrdVersions } from "../../../../shared/ownership/refusals/crdMerging.ts";
 import { memoize } from "../../../../shared/util/collections.ts";
 
 /** Describes the harm, to follow "it would"; undefined if there is none. */

@@ -6,13 +6,13 @@
 
 import { printPath } from "../../../../shared/fieldpath/printPath.ts";
 import { asMap, stringAt, stringsAt, type Value, valueAt } from "../../../../shared/fieldpath/value.ts";
-import type { CommandEffect, LiveObjectEffect } from "../../../../shared/ownership/commandEffect.ts";
-import type { DataEvidence } from "../../../../shared/ownership/data/model.ts";
-import { predictObjectAfterApply } from "../../../../shared/ownership/fields/droppedFields.ts";
-import { predict } from "../../../../shared/ownership/predict.ts";
-import { mergeStringDataIntoData } from "../../../../shared/ownership/secrets.ts";
-import { type DecidedApplier, getUpToDateLiveObject, type Snapshot } from "../../../../shared/ownership/snapshot.ts";
-import { getDecisiveSnapshot } from "../../../../shared/ownership/writes/decisiveWrite.ts";
+import type { CommandEffect, LiveObjectEffect } from "../../../../shared/ownership/model/commandEffect.ts";
+import type { DataEvidence } from "../../../../shared/ownership/model/data.ts";
+import { mergeStringDataIntoData } from "../../../../shared/ownership/model/secrets.ts";
+import { type DecidedApplier, getUpToDateLiveObject, type Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
+import { predictObjectAfterApply } from "../../../../shared/ownership/prediction/fields/droppedFields.ts";
+import { predict } from "../../../../shared/ownership/prediction/predict.ts";
+import { getDecisiveSnapshot } from "../../../../shared/ownership/refusals/decisiveWrite.ts";
 import { getOrCompute, memoize } from "../../../../shared/util/collections.ts";
 import { formatList } from "../../../../shared/util/text.ts";
 import { describeDataLostByDeletion, getDataEvidence, readReplicas } from "../advice/dataLoss.ts";

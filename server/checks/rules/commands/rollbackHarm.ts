@@ -7,9 +7,9 @@ import { fieldPath } from "../../../../shared/fieldpath/pathElement.ts";
 import { has } from "../../../../shared/fieldpath/set.ts";
 import { stringAt, type Value, valueAt } from "../../../../shared/fieldpath/value.ts";
 import { isKeptByResourcePolicy, resourcePolicyAnnotation } from "../../../../shared/manifest/helmMetadata.ts";
-import type { RolledBackObject } from "../../../../shared/ownership/commandEffect.ts";
-import { isHelmManager } from "../../../../shared/ownership/managers.ts";
-import { decodeLiveObject } from "../../../../shared/ownership/snapshot.ts";
+import type { RolledBackObject } from "../../../../shared/ownership/model/commandEffect.ts";
+import { decodeLiveObject } from "../../../../shared/ownership/model/snapshot.ts";
+import { isHelmManager } from "../../../../shared/ownership/owners/managers.ts";
 import { describeDataLostByDeletion, readReplicas } from "../advice/dataLoss.ts";
 
 /** Describes the harm, to follow "it would"; undefined if there is none. */

@@ -8,11 +8,11 @@ import { applyJsonPatch } from "../../../../shared/clientside/jsonPatch.ts";
 import { equalValues } from "../../../../shared/fieldpath/compare.ts";
 import type { FieldPath } from "../../../../shared/fieldpath/pathElement.ts";
 import { asMap, type Value, valueAt, withEntry } from "../../../../shared/fieldpath/value.ts";
-import type { CommandEffect, LiveObjectEffect } from "../../../../shared/ownership/commandEffect.ts";
-import type { LiveObject, Snapshot } from "../../../../shared/ownership/snapshot.ts";
-import { findImmutableChangeInUpdate } from "../../../../shared/ownership/validation/immutable.ts";
-import { findInvalidFieldsInUpdate } from "../../../../shared/ownership/validation/invalidFields.ts";
-import { withDefaults } from "../../../../shared/ownership/writes/defaults.ts";
+import type { CommandEffect, LiveObjectEffect } from "../../../../shared/ownership/model/commandEffect.ts";
+import { withDefaults } from "../../../../shared/ownership/model/defaults.ts";
+import type { LiveObject, Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
+import { findImmutableChangeInUpdate } from "../../../../shared/ownership/refusals/validation/immutable.ts";
+import { findInvalidFieldsInUpdate } from "../../../../shared/ownership/refusals/validation/invalidFields.ts";
 import { isBuiltInKind } from "../../../../shared/schema/bundled.ts";
 
 export function isLiveObjectEffect(effect: CommandEffect): effect is LiveObjectEffect {

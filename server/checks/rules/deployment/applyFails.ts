@@ -1,6 +1,6 @@
 import { fieldPath } from "../../../../shared/fieldpath/pathElement.ts";
-import { listSnapshotsPerApplier } from "../../../../shared/ownership/appliers/inferApplier.ts";
-import { getFinalApplyOutcome } from "../../../../shared/ownership/outcome.ts";
+import { listSnapshotsPerApplier } from "../../../../shared/ownership/owners/appliers/inferApplier.ts";
+import { getFinalApplyOutcome } from "../../../../shared/ownership/refusals/outcome.ts";
 import type { Rule } from "../rule.ts";
 
 /**

@@ -1,6 +1,6 @@
 import { fieldPath } from "../../../../shared/fieldpath/pathElement.ts";
-import { isRecreatedByDeployer } from "../../../../shared/ownership/outcome.ts";
-import { findImmutableFieldChanges } from "../../../../shared/ownership/validation/immutable.ts";
+import { isRecreatedByDeployer } from "../../../../shared/ownership/refusals/outcome.ts";
+import { findImmutableFieldChanges } from "../../../../shared/ownership/refusals/validation/immutable.ts";
 import { describeDataLostByRecreation } from "../advice/dataLoss.ts";
 import type { Rule } from "../rule.ts";
 

@@ -1,6 +1,6 @@
 import { hasPlaceholderAtOrBelow } from "../../../../shared/manifest/placeholders.ts";
-import { findExclusiveFieldPairs } from "../../../../shared/ownership/fields/excludedFields.ts";
-import { formatOwnerNames, formatShortFieldPath } from "../../../../shared/ownership/words.ts";
+import { findExclusiveFieldPairs } from "../../../../shared/ownership/refusals/excludedFields.ts";
+import { formatOwnerNames, formatShortFieldPath } from "../../../../shared/ownership/wording/words.ts";
 import { planExclusionRetirement } from "../retirement/conflictAdvice.ts";
 import { adviseRetirement } from "../retirement/retirementText.ts";
 import type { Rule } from "../rule.ts";

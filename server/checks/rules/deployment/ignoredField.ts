@@ -1,11 +1,14 @@
 import { isList } from "../../../../shared/fieldpath/value.ts";
-import { type DiscardedEdit, listDiscardedEdits } from "../../../../shared/ownership/fields/discardedEdits.ts";
-import { findListIgnoredForManager } from "../../../../shared/ownership/fields/hiddenListEdits.ts";
-import { findIgnoredField, findListsWithLostEdits } from "../../../../shared/ownership/fields/ignoredFields.ts";
-import { failsOnMissingIgnoredFields, findMissingIgnoredFields } from "../../../../shared/ownership/fields/missingIgnoredFields.ts";
-import type { Snapshot } from "../../../../shared/ownership/snapshot.ts";
-import { describeValueChange } from "../../../../shared/ownership/text/changeText.ts";
-import { formatOwnerNames, formatShortFieldPath, formatShortValue } from "../../../../shared/ownership/words.ts";
+import { findIgnoredField, findListsWithLostEdits } from "../../../../shared/ownership/model/ignoredFields.ts";
+import type { Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
+import { type DiscardedEdit, listDiscardedEdits } from "../../../../shared/ownership/prediction/fields/discardedEdits.ts";
+import { findListIgnoredForManager } from "../../../../shared/ownership/prediction/fields/hiddenListEdits.ts";
+import {
+  failsOnMissingIgnoredFields,
+  findMissingIgnoredFields,
+} from "../../../../shared/ownership/prediction/fields/missingIgnoredFields.ts";
+import { describeValueChange } from "../../../../shared/ownership/wording/changeText.ts";
+import { formatOwnerNames, formatShortFieldPath, formatShortValue } from "../../../../shared/ownership/wording/words.ts";
 import { describeNarrowerRule } from "../advice/ignoreRule.ts";
 import type { Rule, RuleFinding } from "../rule.ts";
 

@@ -1,5 +1,5 @@
-import { formatFieldPaths } from "../../../../shared/ownership/text/groupByAncestor.ts";
-import { listRegeneratedFields } from "../../../../shared/ownership/unknownInputs.ts";
+import { listRegeneratedFields } from "../../../../shared/ownership/prediction/unknownInputs.ts";
+import { formatFieldPaths } from "../../../../shared/ownership/wording/groupByAncestor.ts";
 import { pluralize } from "../../../../shared/util/text.ts";
 import type { Rule } from "../rule.ts";
 

@@ -1,5 +1,5 @@
-import type { Reference } from "../../../../shared/ownership/references.ts";
-import { formatObjectKey } from "../../../../shared/ownership/words.ts";
+import type { Reference } from "../../../../shared/ownership/refusals/references.ts";
+import { formatObjectKey } from "../../../../shared/ownership/wording/words.ts";
 import type { UnitRule } from "../rule.ts";
 
 /**

@@ -2,13 +2,13 @@ import { fieldPath } from "../../../../shared/fieldpath/pathElement.ts";
 import { stringAt, type Value } from "../../../../shared/fieldpath/value.ts";
 import { hookAnnotation, readHookEvents, readReleaseAnnotations } from "../../../../shared/manifest/helmMetadata.ts";
 import { withValueAtKeyPath } from "../../../../shared/manifest/setValue.ts";
-import { findHelmOwnershipMismatches, type HelmReleaseMetadataEntry } from "../../../../shared/ownership/releaseOwnership.ts";
+import { findHelmOwnershipMismatches, type HelmReleaseMetadataEntry } from "../../../../shared/ownership/owners/releaseOwnership.ts";
 import {
   composeKubectlCommand,
   formatResourceArgument,
   type KubectlObjectTarget,
   toAdvisedCommand,
-} from "../../../../shared/ownership/text/kubectlCommands.ts";
+} from "../../../../shared/ownership/wording/kubectlCommands.ts";
 import type { Rule } from "../rule.ts";
 
 /**

@@ -3,13 +3,13 @@ import { type FieldPath, fieldPath } from "../../../../shared/fieldpath/pathElem
 import { hasAtOrBelow, iteratePaths, recursiveDifference } from "../../../../shared/fieldpath/set.ts";
 import { isMap, type Value } from "../../../../shared/fieldpath/value.ts";
 import { hasPlaceholderAtOrBelow, nameContainsPlaceholder } from "../../../../shared/manifest/placeholders.ts";
-import { isDeployerMetadata } from "../../../../shared/ownership/deployers.ts";
-import { computeAppliedLeafFields } from "../../../../shared/ownership/owners.ts";
-import { convertMaskedStringData } from "../../../../shared/ownership/secrets.ts";
-import type { Snapshot } from "../../../../shared/ownership/snapshot.ts";
-import { formatFieldPaths } from "../../../../shared/ownership/text/groupByAncestor.ts";
-import { findImmutableFieldChanges } from "../../../../shared/ownership/validation/immutable.ts";
-import { formatShortFieldPath } from "../../../../shared/ownership/words.ts";
+import { convertMaskedStringData } from "../../../../shared/ownership/model/secrets.ts";
+import type { Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
+import { isDeployerMetadata } from "../../../../shared/ownership/owners/deployers.ts";
+import { computeAppliedLeafFields } from "../../../../shared/ownership/owners/owners.ts";
+import { findImmutableFieldChanges } from "../../../../shared/ownership/refusals/validation/immutable.ts";
+import { formatFieldPaths } from "../../../../shared/ownership/wording/groupByAncestor.ts";
+import { formatShortFieldPath } from "../../../../shared/ownership/wording/words.ts";
 import { pluralize } from "../../../../shared/util/text.ts";
 import type { Rule } from "../rule.ts";
 

@@ -1,6 +1,6 @@
 import { fieldPath } from "../../../../shared/fieldpath/pathElement.ts";
-import { findHelmOwnershipMismatches } from "../../../../shared/ownership/releaseOwnership.ts";
-import { type CompetingUnit, getUpToDateLiveObject, type Snapshot } from "../../../../shared/ownership/snapshot.ts";
+import { type CompetingUnit, getUpToDateLiveObject, type Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
+import { findHelmOwnershipMismatches } from "../../../../shared/ownership/owners/releaseOwnership.ts";
 import type { Rule, RuleFinding } from "../rule.ts";
 
 /**

@@ -1,19 +1,19 @@
 import { equalPaths, type FieldPath } from "../../../../shared/fieldpath/pathElement.ts";
 import { isMap, isTruthy } from "../../../../shared/fieldpath/value.ts";
-import { compareAsDeployer } from "../../../../shared/ownership/comparison/compareAsDeployer.ts";
+import { compareAsDeployer } from "../../../../shared/ownership/consequences/comparison/compareAsDeployer.ts";
 import {
   emptiesParent,
   findUnsettledField,
   isDiscardedField,
   listUnsettledFields,
   type UnsettledField,
-} from "../../../../shared/ownership/comparison/settling.ts";
-import { findSettlingRisk } from "../../../../shared/ownership/comparison/settlingRisk.ts";
-import { describeHelmOrArgoHook } from "../../../../shared/ownership/deployers.ts";
-import { adviseFieldRemoval, type FindingStatement } from "../../../../shared/ownership/finding.ts";
-import type { Snapshot } from "../../../../shared/ownership/snapshot.ts";
-import { shortenDifferingValues } from "../../../../shared/ownership/text/differingText.ts";
-import { formatOwnerNames, formatShortFieldPath, formatShortValue } from "../../../../shared/ownership/words.ts";
+} from "../../../../shared/ownership/consequences/comparison/settling.ts";
+import { findSettlingRisk } from "../../../../shared/ownership/consequences/comparison/settlingRisk.ts";
+import { adviseFieldRemoval, type FindingStatement } from "../../../../shared/ownership/model/finding.ts";
+import type { Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
+import { describeHelmOrArgoHook } from "../../../../shared/ownership/owners/deployers.ts";
+import { shortenDifferingValues } from "../../../../shared/ownership/wording/differingText.ts";
+import { formatOwnerNames, formatShortFieldPath, formatShortValue } from "../../../../shared/ownership/wording/words.ts";
 import { valueAtPath } from "../../../../shared/typed/atPath.ts";
 import { formatList, pluralize } from "../../../../shared/util/text.ts";
 import { isSecretData } from "../advice/secrets.ts";

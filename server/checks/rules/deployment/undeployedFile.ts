@@ -1,7 +1,7 @@
 import { fieldPath } from "../../../../shared/fieldpath/pathElement.ts";
 import type { UndeployedFile } from "../../../../shared/manifest/model.ts";
-import { isDefaultApplier } from "../../../../shared/ownership/appliers/inferApplier.ts";
-import { isSimulated, type Snapshot } from "../../../../shared/ownership/snapshot.ts";
+import { isSimulated, type Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
+import { isDefaultApplier } from "../../../../shared/ownership/owners/appliers/inferApplier.ts";
 import type { Rule } from "../rule.ts";
 
 /**

@@ -1,7 +1,7 @@
-import { findFieldsHelm3LeavesDrifted } from "../../../../shared/ownership/fields/unpatchedFields.ts";
-import { findFieldOwners } from "../../../../shared/ownership/owners.ts";
-import { describeValueChange } from "../../../../shared/ownership/text/changeText.ts";
-import { formatShortFieldPath } from "../../../../shared/ownership/words.ts";
+import { findFieldOwners } from "../../../../shared/ownership/owners/owners.ts";
+import { findFieldsHelm3LeavesDrifted } from "../../../../shared/ownership/prediction/fields/unpatchedFields.ts";
+import { describeValueChange } from "../../../../shared/ownership/wording/changeText.ts";
+import { formatShortFieldPath } from "../../../../shared/ownership/wording/words.ts";
 import type { Rule } from "../rule.ts";
 
 /**

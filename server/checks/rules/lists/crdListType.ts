@@ -1,5 +1,5 @@
 import { fieldPath } from "../../../../shared/fieldpath/pathElement.ts";
-import { findMergeableAtomicLists, isCrd, listCrdVersions } from "../../../../shared/ownership/crdMerging.ts";
+import { findMergeableAtomicLists, isCrd, listCrdVersions } from "../../../../shared/ownership/refusals/crdMerging.ts";
 import { formatList } from "../../../../shared/util/text.ts";
 import type { Rule } from "../rule.ts";
 

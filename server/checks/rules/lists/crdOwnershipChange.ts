@@ -2,16 +2,16 @@ import { printJson } from "../../../../shared/fieldpath/json.ts";
 import { type FieldPath, field, fieldPath } from "../../../../shared/fieldpath/pathElement.ts";
 import { fromPlainJson, listAt, stringAt, valueAt } from "../../../../shared/fieldpath/value.ts";
 import { hasPlaceholderAtOrBelow } from "../../../../shared/manifest/placeholders.ts";
+import type { Advice, FindingStatement } from "../../../../shared/ownership/model/finding.ts";
+import { getUpToDateLiveObject, type Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
 import {
   type CrdVersion,
   findMergeStrategyChanges,
   isCrd,
   listCrdVersions,
   type MergeStrategyChange,
-} from "../../../../shared/ownership/crdMerging.ts";
-import type { Advice, FindingStatement } from "../../../../shared/ownership/finding.ts";
-import { getUpToDateLiveObject, type Snapshot } from "../../../../shared/ownership/snapshot.ts";
-import { findRemovedStoredVersions } from "../../../../shared/ownership/validation/stateRefusals.ts";
+} from "../../../../shared/ownership/refusals/crdMerging.ts";
+import { findRemovedStoredVersions } from "../../../../shared/ownership/refusals/validation/stateRefusals.ts";
 import { formatList, pluralize } from "../../../../shared/util/text.ts";
 import { buildKubectlPipeline } from "../advice/tool.ts";
 import type { Rule, RuleFinding } from "../rule.ts";

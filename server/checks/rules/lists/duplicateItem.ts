@@ -1,14 +1,14 @@
 import { equalPaths, type FieldPath } from "../../../../shared/fieldpath/pathElement.ts";
 import type { Value } from "../../../../shared/fieldpath/value.ts";
-import { findFirstDifference } from "../../../../shared/ownership/compareValues.ts";
-import type { Snapshot } from "../../../../shared/ownership/snapshot.ts";
+import { findFirstDifference } from "../../../../shared/ownership/model/compareValues.ts";
+import type { Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
 import {
   findValidationErrors,
   getValidationErrorPath,
   isServerSideOrUnknownApplier,
   qualifyBySchema,
-} from "../../../../shared/ownership/validation/schemaProblems.ts";
-import { formatShortFieldPath, getServerSideFailureVerdict } from "../../../../shared/ownership/words.ts";
+} from "../../../../shared/ownership/prediction/schemaProblems.ts";
+import { formatShortFieldPath, getServerSideFailureVerdict } from "../../../../shared/ownership/wording/words.ts";
 import { listValueChildren, typeAtPath, valueAtPath } from "../../../../shared/typed/atPath.ts";
 import type { Rule } from "../rule.ts";
 

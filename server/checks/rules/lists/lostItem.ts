@@ -1,12 +1,12 @@
 import { equalPaths, type FieldPath } from "../../../../shared/fieldpath/pathElement.ts";
 import { difference, iteratePaths } from "../../../../shared/fieldpath/set.ts";
 import { hasPlaceholderAtOrBelow } from "../../../../shared/manifest/placeholders.ts";
-import { computeAppliedLeafFields } from "../../../../shared/ownership/owners.ts";
-import type { Snapshot } from "../../../../shared/ownership/snapshot.ts";
-import { getUpToDateLiveObject } from "../../../../shared/ownership/snapshot.ts";
-import { findValidationErrors, getValidationErrorPath } from "../../../../shared/ownership/validation/schemaProblems.ts";
-import { formatShortFieldPath } from "../../../../shared/ownership/words.ts";
-import { getClientSideToolName } from "../../../../shared/ownership/writes/clientSideApply.ts";
+import type { Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
+import { getUpToDateLiveObject } from "../../../../shared/ownership/model/snapshot.ts";
+import { computeAppliedLeafFields } from "../../../../shared/ownership/owners/owners.ts";
+import { getClientSideToolName } from "../../../../shared/ownership/prediction/clientSideApply.ts";
+import { findValidationErrors, getValidationErrorPath } from "../../../../shared/ownership/prediction/schemaProblems.ts";
+import { formatShortFieldPath } from "../../../../shared/ownership/wording/words.ts";
 import { resolveSchemaType } from "../../../../shared/schema/resolve.ts";
 import { findExistingPathPrefix, listValueChildren, typeAtPath, valueAtPath } from "../../../../shared/typed/atPath.ts";
 import type { Rule } from "../rule.ts";

@@ -1,12 +1,12 @@
 import { isMap } from "../../../../shared/fieldpath/value.ts";
-import type { Snapshot } from "../../../../shared/ownership/snapshot.ts";
+import type { Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
 import {
   findValidationErrors,
   getValidationErrorPath,
   isServerSideOrUnknownApplier,
   qualifyBySchema,
-} from "../../../../shared/ownership/validation/schemaProblems.ts";
-import { formatShortFieldPath, getServerSideFailureVerdict } from "../../../../shared/ownership/words.ts";
+} from "../../../../shared/ownership/prediction/schemaProblems.ts";
+import { formatShortFieldPath, getServerSideFailureVerdict } from "../../../../shared/ownership/wording/words.ts";
 import { resolveSchemaType } from "../../../../shared/schema/resolve.ts";
 import { typeAtPath, valueAtPath } from "../../../../shared/typed/atPath.ts";
 import type { ValidationError } from "../../../../shared/typed/validate.ts";

@@ -1,7 +1,7 @@
 import { isAtOrBelow } from "../../../../shared/fieldpath/pathElement.ts";
-import { findRekeyedItems } from "../../../../shared/ownership/fields/droppedFields.ts";
-import { findInvalidFields } from "../../../../shared/ownership/validation/invalidFields.ts";
-import { formatOwnerNames, formatShortFieldPath } from "../../../../shared/ownership/words.ts";
+import { findRekeyedItems } from "../../../../shared/ownership/prediction/fields/droppedFields.ts";
+import { findInvalidFields } from "../../../../shared/ownership/refusals/validation/invalidFields.ts";
+import { formatOwnerNames, formatShortFieldPath } from "../../../../shared/ownership/wording/words.ts";
 import { conjugateSetForManagers } from "../ownership/applyConflict.ts";
 import type { Rule } from "../rule.ts";
 import { explainInvalidField, isValueInvalidInIsolation } from "../validity/invalidField.ts";

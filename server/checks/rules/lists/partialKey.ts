@@ -1,6 +1,6 @@
 import { hasPlaceholderAtOrBelow } from "../../../../shared/manifest/placeholders.ts";
-import { findIncompleteMergeKeys } from "../../../../shared/ownership/fields/partialKeys.ts";
-import { formatShortFieldPath } from "../../../../shared/ownership/words.ts";
+import { findIncompleteMergeKeys } from "../../../../shared/ownership/prediction/fields/partialKeys.ts";
+import { formatShortFieldPath } from "../../../../shared/ownership/wording/words.ts";
 import { formatList } from "../../../../shared/util/text.ts";
 import type { Rule } from "../rule.ts";
 

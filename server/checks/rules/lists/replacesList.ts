@@ -1,11 +1,11 @@
 import { isCollection, isList } from "../../../../shared/fieldpath/value.ts";
-import type { Advice } from "../../../../shared/ownership/finding.ts";
-import { type AttributedChanges, attributeCollectionChanges } from "../../../../shared/ownership/mergeBase.ts";
-import { type FieldConflict, listOverwrittenFields } from "../../../../shared/ownership/predict.ts";
-import { areAllAutomaticWriters, isManualEdit } from "../../../../shared/ownership/roles.ts";
-import type { Snapshot } from "../../../../shared/ownership/snapshot.ts";
-import { describeItemsOrKeys } from "../../../../shared/ownership/text/changeText.ts";
-import { formatOwnerNames, formatShortFieldPath } from "../../../../shared/ownership/words.ts";
+import type { Advice } from "../../../../shared/ownership/model/finding.ts";
+import type { Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
+import { areAllAutomaticWriters, isManualEdit } from "../../../../shared/ownership/owners/roles.ts";
+import { type AttributedChanges, attributeCollectionChanges } from "../../../../shared/ownership/prediction/history/mergeBase.ts";
+import { type FieldConflict, listOverwrittenFields } from "../../../../shared/ownership/prediction/predict.ts";
+import { describeItemsOrKeys } from "../../../../shared/ownership/wording/changeText.ts";
+import { formatOwnerNames, formatShortFieldPath } from "../../../../shared/ownership/wording/words.ts";
 import { pluralize } from "../../../../shared/util/text.ts";
 import { locateConflict } from "../ownership/applyConflict.ts";
 import type { Rule } from "../rule.ts";

@@ -3,28 +3,28 @@ import { equalValues } from "../../../../shared/fieldpath/compare.ts";
 import { field } from "../../../../shared/fieldpath/pathElement.ts";
 import { type FieldSet, fieldSetFromPaths, has, hasAtOrBelow } from "../../../../shared/fieldpath/set.ts";
 import { isList, isMap } from "../../../../shared/fieldpath/value.ts";
-import { listSnapshotsPerApplier } from "../../../../shared/ownership/appliers/inferApplier.ts";
-import { findAuthorship } from "../../../../shared/ownership/authorship.ts";
-import { isFilledByClusterIfOmitted } from "../../../../shared/ownership/fields/injectedFields.ts";
-import { beforeFirstApplyManager } from "../../../../shared/ownership/managerTable.ts";
-import { attributeCollectionChanges } from "../../../../shared/ownership/mergeBase.ts";
-import { isSelfConflict } from "../../../../shared/ownership/owners.ts";
-import { type FieldConflict, listOverwrittenFields, predict } from "../../../../shared/ownership/predict.ts";
-import { classifyManager, isManualEdit } from "../../../../shared/ownership/roles.ts";
-import type { Snapshot } from "../../../../shared/ownership/snapshot.ts";
+import type { Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
+import { listSnapshotsPerApplier } from "../../../../shared/ownership/owners/appliers/inferApplier.ts";
+import { beforeFirstApplyManager } from "../../../../shared/ownership/owners/managerTable.ts";
+import { isSelfConflict } from "../../../../shared/ownership/owners/owners.ts";
+import { classifyManager, isManualEdit } from "../../../../shared/ownership/owners/roles.ts";
+import { isFilledByClusterIfOmitted } from "../../../../shared/ownership/prediction/fields/injectedFields.ts";
+import { findAuthorship } from "../../../../shared/ownership/prediction/history/authorship.ts";
+import { attributeCollectionChanges } from "../../../../shared/ownership/prediction/history/mergeBase.ts";
+import { type FieldConflict, listOverwrittenFields, predict } from "../../../../shared/ownership/prediction/predict.ts";
 import {
   describeDroppedItemFields,
   describeItemsOrKeys,
   explainEquivalentValues,
   formatLiveAndFileValues,
   listLiveOnlyFields,
-} from "../../../../shared/ownership/text/changeText.ts";
+} from "../../../../shared/ownership/wording/changeText.ts";
 import {
   formatOwnerNames,
   formatShortFieldPath,
   formatShortValue,
   getServerSideFailureVerdict,
-} from "../../../../shared/ownership/words.ts";
+} from "../../../../shared/ownership/wording/words.ts";
 import { formatList } from "../../../../shared/util/text.ts";
 import { describeForceDamage } from "../advice/force.ts";
 import { isRetirable } from "../retirement/planRetirement.ts";

@@ -1,7 +1,7 @@
 import { hasPlaceholderAtOrBelow } from "../../../../shared/manifest/placeholders.ts";
-import { listContestedChanges } from "../../../../shared/ownership/fields/ownershipChanges.ts";
-import { findContestedField } from "../../../../shared/ownership/predict.ts";
-import { formatOwnerNames, formatShortFieldPath } from "../../../../shared/ownership/words.ts";
+import { listContestedChanges } from "../../../../shared/ownership/owners/ownershipChanges.ts";
+import { findContestedField } from "../../../../shared/ownership/prediction/predict.ts";
+import { formatOwnerNames, formatShortFieldPath } from "../../../../shared/ownership/wording/words.ts";
 import { valueAtPath } from "../../../../shared/typed/atPath.ts";
 import { advisePlatformOptOut } from "../advice/platforms.ts";
 import type { Rule } from "../rule.ts";

@@ -1,8 +1,8 @@
 import { fieldPath } from "../../../../shared/fieldpath/pathElement.ts";
 import { isEmpty } from "../../../../shared/fieldpath/set.ts";
-import { computeAppliedLeafFields } from "../../../../shared/ownership/owners.ts";
-import { assumeNoManagedFields, predict } from "../../../../shared/ownership/predict.ts";
-import { formatFieldPaths } from "../../../../shared/ownership/text/groupByAncestor.ts";
+import { computeAppliedLeafFields } from "../../../../shared/ownership/owners/owners.ts";
+import { assumeNoManagedFields, predict } from "../../../../shared/ownership/prediction/predict.ts";
+import { formatFieldPaths } from "../../../../shared/ownership/wording/groupByAncestor.ts";
 import { adviseForce } from "../advice/force.ts";
 import type { Rule } from "../rule.ts";
 

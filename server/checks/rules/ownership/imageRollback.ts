@@ -2,13 +2,13 @@ import { type FieldPath, field, fieldPath } from "../../../../shared/fieldpath/p
 import { has } from "../../../../shared/fieldpath/set.ts";
 import { valueAt } from "../../../../shared/fieldpath/value.ts";
 import { hasPlaceholderAtOrBelow } from "../../../../shared/manifest/placeholders.ts";
-import { isPartialManifest } from "../../../../shared/ownership/fields/droppedFields.ts";
-import { forcesConflicts } from "../../../../shared/ownership/managers.ts";
-import { isEditedByUser, listEarlierValues } from "../../../../shared/ownership/mergeBase.ts";
-import { isEntryOfApplier } from "../../../../shared/ownership/owners.ts";
-import type { Snapshot } from "../../../../shared/ownership/snapshot.ts";
-import { shortenDifferingValues } from "../../../../shared/ownership/text/differingText.ts";
-import { formatOwnerNames } from "../../../../shared/ownership/words.ts";
+import type { Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
+import { forcesConflicts } from "../../../../shared/ownership/owners/managers.ts";
+import { isEntryOfApplier } from "../../../../shared/ownership/owners/owners.ts";
+import { isPartialManifest } from "../../../../shared/ownership/prediction/fields/droppedFields.ts";
+import { isEditedByUser, listEarlierValues } from "../../../../shared/ownership/prediction/history/mergeBase.ts";
+import { shortenDifferingValues } from "../../../../shared/ownership/wording/differingText.ts";
+import { formatOwnerNames } from "../../../../shared/ownership/wording/words.ts";
 import { listValueChildren, typeAtPath, valueAtPath } from "../../../../shared/typed/atPath.ts";
 import type { Rule } from "../rule.ts";
 

@@ -1,7 +1,7 @@
 import { hasPlaceholderAtOrBelow } from "../../../../shared/manifest/placeholders.ts";
-import { findInjectedPlaceholders } from "../../../../shared/ownership/fields/injectedFields.ts";
-import { adviseFieldRemoval } from "../../../../shared/ownership/finding.ts";
-import { formatShortFieldPath } from "../../../../shared/ownership/words.ts";
+import { adviseFieldRemoval } from "../../../../shared/ownership/model/finding.ts";
+import { findInjectedPlaceholders } from "../../../../shared/ownership/prediction/fields/injectedFields.ts";
+import { formatShortFieldPath } from "../../../../shared/ownership/wording/words.ts";
 import type { Rule } from "../rule.ts";
 
 /**

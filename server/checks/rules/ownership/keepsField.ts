@@ -2,22 +2,22 @@ import { pathsOverlap } from "../../../../shared/fieldpath/pathElement.ts";
 import { difference, hasAtOrBelow, iteratePaths, leaves } from "../../../../shared/fieldpath/set.ts";
 import { isList } from "../../../../shared/fieldpath/value.ts";
 import { hasPlaceholderAtOrBelow } from "../../../../shared/manifest/placeholders.ts";
+import type { Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
+import { isApplyEntryOf } from "../../../../shared/ownership/owners/owners.ts";
 import {
   type FieldKeptByOtherOwners,
   findDroppedExceptRekeyed,
   isPartialManifest,
-} from "../../../../shared/ownership/fields/droppedFields.ts";
-import { findLeftovers } from "../../../../shared/ownership/fields/leftovers.ts";
-import { isApplyEntryOf } from "../../../../shared/ownership/owners.ts";
-import { predict } from "../../../../shared/ownership/predict.ts";
-import type { Snapshot } from "../../../../shared/ownership/snapshot.ts";
+} from "../../../../shared/ownership/prediction/fields/droppedFields.ts";
+import { findLeftovers } from "../../../../shared/ownership/prediction/fields/leftovers.ts";
+import { predict } from "../../../../shared/ownership/prediction/predict.ts";
 import {
   describeFieldGroup,
   formatFieldPaths,
   groupByExistingAncestor,
   type NonEmptyArray,
-} from "../../../../shared/ownership/text/groupByAncestor.ts";
-import { formatOwnerNames, formatShortFieldPath, formatShortValue } from "../../../../shared/ownership/words.ts";
+} from "../../../../shared/ownership/wording/groupByAncestor.ts";
+import { formatOwnerNames, formatShortFieldPath, formatShortValue } from "../../../../shared/ownership/wording/words.ts";
 import { getListItemType, resolveSchemaType } from "../../../../shared/schema/resolve.ts";
 import { listValueChildren, typeAtPath, valueAtPath } from "../../../../shared/typed/atPath.ts";
 import { computeFieldSet } from "../../../../shared/typed/toFieldSet.ts";

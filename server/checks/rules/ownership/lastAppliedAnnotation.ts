@@ -2,12 +2,12 @@ import { kubectlManager, lastAppliedAnnotation } from "../../../../shared/apply/
 import { parseLastApplied } from "../../../../shared/clientside/lastApplied.ts";
 import { fieldPath } from "../../../../shared/fieldpath/pathElement.ts";
 import { isMap, valueAt } from "../../../../shared/fieldpath/value.ts";
-import { readLastAppliedObject } from "../../../../shared/ownership/owners.ts";
+import { readLastAppliedObject } from "../../../../shared/ownership/owners/owners.ts";
 import {
   findAnnotationSizeError,
   getClientSideToolName,
   getServerSideOptionName,
-} from "../../../../shared/ownership/writes/clientSideApply.ts";
+} from "../../../../shared/ownership/prediction/clientSideApply.ts";
 import { toLastAppliedEffect } from "../advice/lastApplied.ts";
 import { buildKubectlPipeline } from "../advice/tool.ts";
 import type { Rule } from "../rule.ts";

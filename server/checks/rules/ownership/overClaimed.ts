@@ -1,11 +1,11 @@
 import { equalValues } from "../../../../shared/fieldpath/compare.ts";
 import { iteratePaths } from "../../../../shared/fieldpath/set.ts";
 import { isMap } from "../../../../shared/fieldpath/value.ts";
-import { findServerSetFields } from "../../../../shared/ownership/fields/exportLeftovers.ts";
-import { adviseFieldRemoval } from "../../../../shared/ownership/finding.ts";
-import { computeAppliedLeafFields } from "../../../../shared/ownership/owners.ts";
-import { formatShortFieldPath, formatShortValue } from "../../../../shared/ownership/words.ts";
-import { findServerDefault } from "../../../../shared/ownership/writes/defaults.ts";
+import { findServerDefault } from "../../../../shared/ownership/model/defaults.ts";
+import { adviseFieldRemoval } from "../../../../shared/ownership/model/finding.ts";
+import { computeAppliedLeafFields } from "../../../../shared/ownership/owners/owners.ts";
+import { findServerSetFields } from "../../../../shared/ownership/prediction/fields/exportLeftovers.ts";
+import { formatShortFieldPath, formatShortValue } from "../../../../shared/ownership/wording/words.ts";
 import { valueAtPath } from "../../../../shared/typed/atPath.ts";
 import type { Rule } from "../rule.ts";
 

@@ -1,9 +1,9 @@
 import { leaves, size } from "../../../../shared/fieldpath/set.ts";
-import { getManagerDisplayName } from "../../../../shared/ownership/managers.ts";
-import { isSelfConflict } from "../../../../shared/ownership/owners.ts";
-import type { FieldConflict } from "../../../../shared/ownership/predict.ts";
-import type { Snapshot } from "../../../../shared/ownership/snapshot.ts";
-import { formatShortFieldPath, getServerSideFailureVerdict } from "../../../../shared/ownership/words.ts";
+import type { Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
+import { getManagerDisplayName } from "../../../../shared/ownership/owners/managers.ts";
+import { isSelfConflict } from "../../../../shared/ownership/owners/owners.ts";
+import type { FieldConflict } from "../../../../shared/ownership/prediction/predict.ts";
+import { formatShortFieldPath, getServerSideFailureVerdict } from "../../../../shared/ownership/wording/words.ts";
 import { formatCount } from "../../../../shared/util/text.ts";
 import { describeForceDamage } from "../advice/force.ts";
 import type { Rule } from "../rule.ts";

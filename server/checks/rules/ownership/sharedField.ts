@@ -1,8 +1,8 @@
 import { equalValues } from "../../../../shared/fieldpath/compare.ts";
 import { has, iteratePaths } from "../../../../shared/fieldpath/set.ts";
 import { hasPlaceholderAtOrBelow } from "../../../../shared/manifest/placeholders.ts";
-import { computeAppliedLeafFields, isApplyEntryOf } from "../../../../shared/ownership/owners.ts";
-import { formatOwnerNames, formatShortFieldPath } from "../../../../shared/ownership/words.ts";
+import { computeAppliedLeafFields, isApplyEntryOf } from "../../../../shared/ownership/owners/owners.ts";
+import { formatOwnerNames, formatShortFieldPath } from "../../../../shared/ownership/wording/words.ts";
 import { valueAtPath } from "../../../../shared/typed/atPath.ts";
 import type { Rule } from "../rule.ts";
 import { conjugateSetForManagers } from "./applyConflict.ts";

@@ -1,5 +1,5 @@
 import { fieldPath } from "../../../../shared/fieldpath/pathElement.ts";
-import { describeLikelyApplier } from "../../../../shared/ownership/words.ts";
+import { describeLikelyApplier } from "../../../../shared/ownership/wording/words.ts";
 import { formatList } from "../../../../shared/util/text.ts";
 import type { Rule } from "../rule.ts";
 

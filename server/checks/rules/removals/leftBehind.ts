@@ -1,11 +1,11 @@
 import { isAtOrBelow, pathsOverlap } from "../../../../shared/fieldpath/pathElement.ts";
-import { findDroppedFields } from "../../../../shared/ownership/fields/droppedFields.ts";
-import { findExclusiveFieldPairs } from "../../../../shared/ownership/fields/excludedFields.ts";
-import { findDeployerLeftovers, isCurrentEntry, type Leftover } from "../../../../shared/ownership/fields/leftovers.ts";
-import { getForceConflictsOption, getManagerDisplayName, getManagerTool } from "../../../../shared/ownership/managers.ts";
-import { ownsLastAppliedAnnotation } from "../../../../shared/ownership/owners.ts";
-import type { Snapshot } from "../../../../shared/ownership/snapshot.ts";
-import { describeFieldGroup, type NonEmptyArray } from "../../../../shared/ownership/text/groupByAncestor.ts";
+import type { Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
+import { getForceConflictsOption, getManagerDisplayName, getManagerTool } from "../../../../shared/ownership/owners/managers.ts";
+import { ownsLastAppliedAnnotation } from "../../../../shared/ownership/owners/owners.ts";
+import { findDroppedFields } from "../../../../shared/ownership/prediction/fields/droppedFields.ts";
+import { findDeployerLeftovers, isCurrentEntry, type Leftover } from "../../../../shared/ownership/prediction/fields/leftovers.ts";
+import { findExclusiveFieldPairs } from "../../../../shared/ownership/refusals/excludedFields.ts";
+import { describeFieldGroup, type NonEmptyArray } from "../../../../shared/ownership/wording/groupByAncestor.ts";
 import { groupBy } from "../../../../shared/util/collections.ts";
 import { describeStaying, locateMissingFields, selectUnsuppressed } from "../missingFields.ts";
 import { planRetirement, type Retirement } from "../retirement/planRetirement.ts";

@@ -1,7 +1,7 @@
 import { fieldPath } from "../../../../shared/fieldpath/pathElement.ts";
-import { deletesClaims } from "../../../../shared/ownership/data/judgeDeletion.ts";
-import { predict } from "../../../../shared/ownership/predict.ts";
-import { getUpToDateLiveObject, type Snapshot } from "../../../../shared/ownership/snapshot.ts";
+import { deletesClaims } from "../../../../shared/ownership/consequences/data/judgeDeletion.ts";
+import { getUpToDateLiveObject, type Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
+import { predict } from "../../../../shared/ownership/prediction/predict.ts";
 import { findAbandonedClaims, readReplicas } from "../advice/dataLoss.ts";
 import type { Rule, RuleFinding } from "../rule.ts";
 

@@ -4,16 +4,16 @@ import { type FieldPath, fieldPath } from "../../../../shared/fieldpath/pathElem
 import { has } from "../../../../shared/fieldpath/set.ts";
 import { isMap, stringAt, type Value, valueAt } from "../../../../shared/fieldpath/value.ts";
 import { hasPlaceholderAtOrBelow } from "../../../../shared/manifest/placeholders.ts";
-import { areControllers } from "../../../../shared/ownership/controllers.ts";
-import { isPartialManifest } from "../../../../shared/ownership/fields/droppedFields.ts";
-import type { Advice } from "../../../../shared/ownership/finding.ts";
-import { getFinalApplyOutcome, isRecreatedByDeployer } from "../../../../shared/ownership/outcome.ts";
-import type { FieldConflict } from "../../../../shared/ownership/predict.ts";
-import { predict } from "../../../../shared/ownership/predict.ts";
-import { mergeStringDataIntoData } from "../../../../shared/ownership/secrets.ts";
-import { getUpToDateLiveObject, type Snapshot } from "../../../../shared/ownership/snapshot.ts";
-import { findUnknownInputAffecting } from "../../../../shared/ownership/unknownInputs.ts";
-import { formatOwnerNames } from "../../../../shared/ownership/words.ts";
+import { areControllers } from "../../../../shared/ownership/consequences/controllers.ts";
+import type { Advice } from "../../../../shared/ownership/model/finding.ts";
+import { mergeStringDataIntoData } from "../../../../shared/ownership/model/secrets.ts";
+import { getUpToDateLiveObject, type Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
+import { isPartialManifest } from "../../../../shared/ownership/prediction/fields/droppedFields.ts";
+import type { FieldConflict } from "../../../../shared/ownership/prediction/predict.ts";
+import { predict } from "../../../../shared/ownership/prediction/predict.ts";
+import { findUnknownInputAffecting } from "../../../../shared/ownership/prediction/unknownInputs.ts";
+import { getFinalApplyOutcome, isRecreatedByDeployer } from "../../../../shared/ownership/refusals/outcome.ts";
+import { formatOwnerNames } from "../../../../shared/ownership/wording/words.ts";
 import { formatList, pluralize } from "../../../../shared/util/text.ts";
 import { buildLastAppliedRemoval, lastAppliedRemovalInstruction } from "../advice/lastApplied.ts";
 import {

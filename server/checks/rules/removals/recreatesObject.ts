@@ -1,10 +1,10 @@
 import { fieldPath } from "../../../../shared/fieldpath/pathElement.ts";
 import { readObjectKey } from "../../../../shared/manifest/objectKey.ts";
-import { getFinalApplyOutcome, listEntriesAdoptedAfterDeletion } from "../../../../shared/ownership/outcome.ts";
-import type { Snapshot } from "../../../../shared/ownership/snapshot.ts";
-import { findInvalidFields } from "../../../../shared/ownership/validation/invalidFields.ts";
-import { formatOwnerNames, formatShortFieldPath } from "../../../../shared/ownership/words.ts";
-import { listInvalidPaths } from "../../../../shared/ownership/writes/decisiveWrite.ts";
+import type { Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
+import { listInvalidPaths } from "../../../../shared/ownership/refusals/decisiveWrite.ts";
+import { getFinalApplyOutcome, listEntriesAdoptedAfterDeletion } from "../../../../shared/ownership/refusals/outcome.ts";
+import { findInvalidFields } from "../../../../shared/ownership/refusals/validation/invalidFields.ts";
+import { formatOwnerNames, formatShortFieldPath } from "../../../../shared/ownership/wording/words.ts";
 import { describeDataLostByDeletion, getDataEvidence } from "../advice/dataLoss.ts";
 import type { Rule } from "../rule.ts";
 import { explainInvalidField } from "../validity/invalidField.ts";

@@ -1,7 +1,7 @@
 import { fieldPath } from "../../../../shared/fieldpath/pathElement.ts";
-import { toUnreadObject } from "../../../../shared/ownership/data/judgeDeletion.ts";
-import { getUpToDateLiveObject } from "../../../../shared/ownership/snapshot.ts";
-import { formatObjectKey } from "../../../../shared/ownership/words.ts";
+import { toUnreadObject } from "../../../../shared/ownership/consequences/data/judgeDeletion.ts";
+import { getUpToDateLiveObject } from "../../../../shared/ownership/model/snapshot.ts";
+import { formatObjectKey } from "../../../../shared/ownership/wording/words.ts";
 import { formatList } from "../../../../shared/util/text.ts";
 import { describeDataLostByDeletion } from "../advice/dataLoss.ts";
 import type { Rule } from "../rule.ts";

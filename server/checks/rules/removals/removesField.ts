@@ -1,15 +1,19 @@
 import type { ManagedFieldsEntry } from "../../../../shared/apply/model.ts";
 import { fieldPath, isAtOrBelow } from "../../../../shared/fieldpath/pathElement.ts";
 import { stringAt } from "../../../../shared/fieldpath/value.ts";
-import { isEntryAdoptedByApplier } from "../../../../shared/ownership/deployers.ts";
-import { findRemovalsIfManifestComplete } from "../../../../shared/ownership/fields/conditionalRemovals.ts";
-import { describeRemovals, findDroppedExceptRekeyed, type RemovedField } from "../../../../shared/ownership/fields/droppedFields.ts";
-import type { Advice } from "../../../../shared/ownership/finding.ts";
-import { isEntryOfApplier, listOwnersAtOrBelow } from "../../../../shared/ownership/owners.ts";
-import type { Snapshot } from "../../../../shared/ownership/snapshot.ts";
-import { formatFieldPaths, groupByExistingAncestor, type NonEmptyArray } from "../../../../shared/ownership/text/groupByAncestor.ts";
-import { mayKeepEstimatedRemovals } from "../../../../shared/ownership/unreadRelease.ts";
-import { formatOwnerNames, formatShortValue } from "../../../../shared/ownership/words.ts";
+import type { Advice } from "../../../../shared/ownership/model/finding.ts";
+import type { Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
+import { isEntryAdoptedByApplier } from "../../../../shared/ownership/owners/deployers.ts";
+import { isEntryOfApplier, listOwnersAtOrBelow } from "../../../../shared/ownership/owners/owners.ts";
+import { findRemovalsIfManifestComplete } from "../../../../shared/ownership/prediction/fields/conditionalRemovals.ts";
+import {
+  describeRemovals,
+  findDroppedExceptRekeyed,
+  type RemovedField,
+} from "../../../../shared/ownership/prediction/fields/droppedFields.ts";
+import { mayKeepEstimatedRemovals } from "../../../../shared/ownership/prediction/unreadRelease.ts";
+import { formatFieldPaths, groupByExistingAncestor, type NonEmptyArray } from "../../../../shared/ownership/wording/groupByAncestor.ts";
+import { formatOwnerNames, formatShortValue } from "../../../../shared/ownership/wording/words.ts";
 import { groupBy } from "../../../../shared/util/collections.ts";
 import { formatList, pluralize } from "../../../../shared/util/text.ts";
 import { adviseAddingField, isFromChart } from "../advice/charts.ts";

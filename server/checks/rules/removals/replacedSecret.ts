@@ -11,12 +11,12 @@ import {
   listWritingExternalSecrets,
   listWrittenKeys,
   takesOverSecret,
-} from "../../../../shared/ownership/externalSecrets.ts";
-import { getManagerTool } from "../../../../shared/ownership/managers.ts";
-import { externalSecretManagerPrefix } from "../../../../shared/ownership/managerTable.ts";
-import { mergeStringDataIntoData } from "../../../../shared/ownership/secrets.ts";
-import { getUpToDateLiveObject, type Snapshot } from "../../../../shared/ownership/snapshot.ts";
-import { formatOwnerNames } from "../../../../shared/ownership/words.ts";
+} from "../../../../shared/ownership/consequences/externalSecrets.ts";
+import { mergeStringDataIntoData } from "../../../../shared/ownership/model/secrets.ts";
+import { getUpToDateLiveObject, type Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
+import { getManagerTool } from "../../../../shared/ownership/owners/managers.ts";
+import { externalSecretManagerPrefix } from "../../../../shared/ownership/owners/managerTable.ts";
+import { formatOwnerNames } from "../../../../shared/ownership/wording/words.ts";
 import { formatList, pluralize } from "../../../../shared/util/text.ts";
 import { isEmptySecretValue, listFilledSecretKeys } from "../advice/secrets.ts";
 import type { RuleFinding } from "../rule.ts";

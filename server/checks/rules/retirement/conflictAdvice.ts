@@ -3,10 +3,10 @@
  * field that excludes one of the manifest, or the rest of a list item that the user removed.
  */
 import { equalPaths, type FieldPath, isAtOrBelow } from "../../../../shared/fieldpath/pathElement.ts";
-import { findExclusiveFieldPairs } from "../../../../shared/ownership/fields/excludedFields.ts";
-import { findLeftovers, type Leftover } from "../../../../shared/ownership/fields/leftovers.ts";
-import { type FieldConflict, findConflict } from "../../../../shared/ownership/predict.ts";
-import type { Snapshot } from "../../../../shared/ownership/snapshot.ts";
+import type { Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
+import { findLeftovers, type Leftover } from "../../../../shared/ownership/prediction/fields/leftovers.ts";
+import { type FieldConflict, findConflict } from "../../../../shared/ownership/prediction/predict.ts";
+import { findExclusiveFieldPairs } from "../../../../shared/ownership/refusals/excludedFields.ts";
 import { isRetirable, planRetirement, type Retirement } from "./planRetirement.ts";
 
 /**

@@ -1,8 +1,9 @@
 /** The command that removes leftovers from the live object, for those that no apply removes. */
-import type { Leftover } from "../../../../shared/ownership/fields/leftovers.ts";
-import type { AdvisedCommand } from "../../../../shared/ownership/finding.ts";
-import { isSimulated, type Snapshot } from "../../../../shared/ownership/snapshot.ts";
-import { buildPatchCommand, toKubectlObjectTarget } from "../../../../shared/ownership/text/kubectlCommands.ts";
+
+import type { AdvisedCommand } from "../../../../shared/ownership/model/finding.ts";
+import { isSimulated, type Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
+import type { Leftover } from "../../../../shared/ownership/prediction/fields/leftovers.ts";
+import { buildPatchCommand, toKubectlObjectTarget } from "../../../../shared/ownership/wording/kubectlCommands.ts";
 import { planHarmlessStep, planValueRemoval, type RetirementStep } from "./planRetirement.ts";
 import { describeRemovalHarm } from "./protectedFields.ts";
 import { maxCommandLength } from "./retirementText.ts";

@@ -21,21 +21,21 @@ import {
   recursiveDifference,
   union,
 } from "../../../../shared/fieldpath/set.ts";
-import { isMetadataAddedByManager } from "../../../../shared/ownership/deployers.ts";
-import type { RemovedField } from "../../../../shared/ownership/fields/droppedFields.ts";
+import { mergeStringDataIntoData } from "../../../../shared/ownership/model/secrets.ts";
+import { type DecidedApplier, isSimulated, type LiveObject, type Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
+import { isMetadataAddedByManager } from "../../../../shared/ownership/owners/deployers.ts";
+import { classifyManager, getManagerRole, hasDeployedManifest } from "../../../../shared/ownership/owners/roles.ts";
+import type { RemovedField } from "../../../../shared/ownership/prediction/fields/droppedFields.ts";
 import {
   findDeployerLeftovers,
   findDeprecatedAlias,
   getEntryFate,
   isCurrentEntry,
   isWholeObjectKnown,
-} from "../../../../shared/ownership/fields/leftovers.ts";
-import { listRefusedFields } from "../../../../shared/ownership/outcome.ts";
-import { findConflict } from "../../../../shared/ownership/predict.ts";
-import { classifyManager, getManagerRole, hasDeployedManifest } from "../../../../shared/ownership/roles.ts";
-import { mergeStringDataIntoData } from "../../../../shared/ownership/secrets.ts";
-import { type DecidedApplier, isSimulated, type LiveObject, type Snapshot } from "../../../../shared/ownership/snapshot.ts";
-import { type KubectlObjectTarget, toKubectlObjectTarget } from "../../../../shared/ownership/text/kubectlCommands.ts";
+} from "../../../../shared/ownership/prediction/fields/leftovers.ts";
+import { findConflict } from "../../../../shared/ownership/prediction/predict.ts";
+import { listRefusedFields } from "../../../../shared/ownership/refusals/outcome.ts";
+import { type KubectlObjectTarget, toKubectlObjectTarget } from "../../../../shared/ownership/wording/kubectlCommands.ts";
 import { valueAtPath } from "../../../../shared/typed/atPath.ts";
 import { getOrCompute, memoize } from "../../../../shared/util/collections.ts";
 import type { Consequence } from "../../resolutions/consequences.ts";

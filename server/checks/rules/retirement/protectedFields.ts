@@ -4,10 +4,10 @@
  */
 import { type FieldPath, fieldPath, isAtOrBelow } from "../../../../shared/fieldpath/pathElement.ts";
 import { printPath } from "../../../../shared/fieldpath/printPath.ts";
-import { deletesClaims } from "../../../../shared/ownership/data/judgeDeletion.ts";
-import { isDeletionProtection } from "../../../../shared/ownership/deployers.ts";
-import { getUpToDateLiveObject, type Snapshot } from "../../../../shared/ownership/snapshot.ts";
-import { findDefaultOfLiveField } from "../../../../shared/ownership/writes/defaults.ts";
+import { deletesClaims } from "../../../../shared/ownership/consequences/data/judgeDeletion.ts";
+import { findDefaultOfLiveField } from "../../../../shared/ownership/model/defaults.ts";
+import { getUpToDateLiveObject, type Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
+import { isDeletionProtection } from "../../../../shared/ownership/owners/deployers.ts";
 import { valueAtPath } from "../../../../shared/typed/atPath.ts";
 import { isSecretData } from "../advice/secrets.ts";
 

@@ -1,14 +1,14 @@
 /** Words a retirement: as the advice and command of a finding, and as the preview that the editor and `migrate --retire` show. */
 
 import type { ManagedFieldsEntry } from "../../../../shared/apply/model.ts";
-import { isBookkeepingField, isDeployerMetadata } from "../../../../shared/ownership/deployers.ts";
-import { describeRemovals, type RemovedField } from "../../../../shared/ownership/fields/droppedFields.ts";
-import type { Advice, AdvisedCommand } from "../../../../shared/ownership/finding.ts";
-import { getManagerDisplayName } from "../../../../shared/ownership/managers.ts";
-import { getManagerRole } from "../../../../shared/ownership/roles.ts";
-import type { RetirableUnit, Snapshot } from "../../../../shared/ownership/snapshot.ts";
-import { formatFieldPaths } from "../../../../shared/ownership/text/groupByAncestor.ts";
-import { buildPatchCommand, composeCommandLine } from "../../../../shared/ownership/text/kubectlCommands.ts";
+import type { Advice, AdvisedCommand } from "../../../../shared/ownership/model/finding.ts";
+import type { RetirableUnit, Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
+import { isBookkeepingField, isDeployerMetadata } from "../../../../shared/ownership/owners/deployers.ts";
+import { getManagerDisplayName } from "../../../../shared/ownership/owners/managers.ts";
+import { getManagerRole } from "../../../../shared/ownership/owners/roles.ts";
+import { describeRemovals, type RemovedField } from "../../../../shared/ownership/prediction/fields/droppedFields.ts";
+import { formatFieldPaths } from "../../../../shared/ownership/wording/groupByAncestor.ts";
+import { buildPatchCommand, composeCommandLine } from "../../../../shared/ownership/wording/kubectlCommands.ts";
 import { groupBy, memoize } from "../../../../shared/util/collections.ts";
 import { capitalize, formatCount, formatList, pluralize, truncate } from "../../../../shared/util/text.ts";
 import type { Consequence } from "../../resolutions/consequences.ts";

@@ -1,7 +1,7 @@
 import { fieldPath } from "../../../../shared/fieldpath/pathElement.ts";
 import { stringAt, stringsAt } from "../../../../shared/fieldpath/value.ts";
-import { getUpToDateLiveObject } from "../../../../shared/ownership/snapshot.ts";
-import { findFinalizersAddedWhileDeleting } from "../../../../shared/ownership/validation/stateRefusals.ts";
+import { getUpToDateLiveObject } from "../../../../shared/ownership/model/snapshot.ts";
+import { findFinalizersAddedWhileDeleting } from "../../../../shared/ownership/refusals/validation/stateRefusals.ts";
 import { formatAge, formatList } from "../../../../shared/util/text.ts";
 import type { Rule } from "../rule.ts";
 

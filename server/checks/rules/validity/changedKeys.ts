@@ -8,20 +8,20 @@ import { equalPaths, type FieldPath, isAtOrBelow } from "../../../../shared/fiel
 import { asMap, stringAt, type Value, valueAt } from "../../../../shared/fieldpath/value.ts";
 import { toKeyPath } from "../../../../shared/manifest/keyPaths.ts";
 import { hasPlaceholderAtOrBelow } from "../../../../shared/manifest/placeholders.ts";
-import { findRekeyedItems, listItemsOnlyInManifest } from "../../../../shared/ownership/fields/droppedFields.ts";
-import { findLeftovers, type Leftover } from "../../../../shared/ownership/fields/leftovers.ts";
-import type { AdvisedCommand } from "../../../../shared/ownership/finding.ts";
-import { readLastAppliedObject } from "../../../../shared/ownership/owners.ts";
-import { isSimulated, type Snapshot } from "../../../../shared/ownership/snapshot.ts";
+import type { AdvisedCommand } from "../../../../shared/ownership/model/finding.ts";
+import { isSimulated, type Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
+import { readLastAppliedObject } from "../../../../shared/ownership/owners/owners.ts";
+import { findRekeyedItems, listItemsOnlyInManifest } from "../../../../shared/ownership/prediction/fields/droppedFields.ts";
+import { findLeftovers, type Leftover } from "../../../../shared/ownership/prediction/fields/leftovers.ts";
+import { getDecisiveSnapshot } from "../../../../shared/ownership/refusals/decisiveWrite.ts";
+import { findInvalidFields } from "../../../../shared/ownership/refusals/validation/invalidFields.ts";
 import {
   buildPatchCommand,
   createMergeKeyTests,
   createPatchOperation,
   toKubectlObjectTarget,
-} from "../../../../shared/ownership/text/kubectlCommands.ts";
-import { findInvalidFields } from "../../../../shared/ownership/validation/invalidFields.ts";
-import { formatOwnerNames, formatShortFieldPath, formatShortValue } from "../../../../shared/ownership/words.ts";
-import { getDecisiveSnapshot } from "../../../../shared/ownership/writes/decisiveWrite.ts";
+} from "../../../../shared/ownership/wording/kubectlCommands.ts";
+import { formatOwnerNames, formatShortFieldPath, formatShortValue } from "../../../../shared/ownership/wording/words.ts";
 import { valueAtPath } from "../../../../shared/typed/atPath.ts";
 import { memoize } from "../../../../shared/util/collections.ts";
 import { formatList } from "../../../../shared/util/text.ts";

@@ -1,11 +1,11 @@
-import { findQuotaRefusals } from "../../../../shared/ownership/admission/objectQuotas.ts";
+import { findQuotaRefusals } from "../../../../shared/ownership/refusals/admission/objectQuotas.ts";
+import { getDecisiveSnapshot } from "../../../../shared/ownership/refusals/decisiveWrite.ts";
 import {
   type ClaimGrowth,
   claimSizePath,
   findDoubtfulClaimGrowth,
   isGrowthRefused,
-} from "../../../../shared/ownership/validation/claimExpansion.ts";
-import { getDecisiveSnapshot } from "../../../../shared/ownership/writes/decisiveWrite.ts";
+} from "../../../../shared/ownership/refusals/validation/claimExpansion.ts";
 import type { Rule } from "../rule.ts";
 
 /**

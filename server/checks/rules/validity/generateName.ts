@@ -1,5 +1,5 @@
 import { fieldPath } from "../../../../shared/fieldpath/pathElement.ts";
-import { describeHelmOrArgoHook } from "../../../../shared/ownership/deployers.ts";
+import { describeHelmOrArgoHook } from "../../../../shared/ownership/owners/deployers.ts";
 import type { Rule } from "../rule.ts";
 
 /**

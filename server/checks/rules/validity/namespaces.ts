@@ -1,8 +1,8 @@
 import { fieldPath } from "../../../../shared/fieldpath/pathElement.ts";
-import { hasNamespaceMismatch, lacksRequiredNamespace } from "../../../../shared/ownership/outcome.ts";
-import type { LiveSource } from "../../../../shared/ownership/snapshot.ts";
-import { describeNamespaceOrigin } from "../../../../shared/ownership/words.ts";
-import { getClusterLookupNamespace } from "../../../../shared/ownership/writes/sentObject.ts";
+import type { LiveSource } from "../../../../shared/ownership/model/snapshot.ts";
+import { getClusterLookupNamespace } from "../../../../shared/ownership/prediction/sentObject.ts";
+import { hasNamespaceMismatch, lacksRequiredNamespace } from "../../../../shared/ownership/refusals/outcome.ts";
+import { describeNamespaceOrigin } from "../../../../shared/ownership/wording/words.ts";
 import type { Rule } from "../rule.ts";
 
 /**

@@ -4,12 +4,12 @@ import { type FieldPath, fieldPath, isAtOrBelow } from "../../../../shared/field
 import { has } from "../../../../shared/fieldpath/set.ts";
 import { hasChildren, isCollection, isMap, type Value } from "../../../../shared/fieldpath/value.ts";
 import { hasPlaceholderAtOrBelow } from "../../../../shared/manifest/placeholders.ts";
-import type { FindingVerdict } from "../../../../shared/ownership/finding.ts";
-import { findAppliersManagedFieldsEntry, findFieldOwners, isApplyEntryOf } from "../../../../shared/ownership/owners.ts";
-import type { Snapshot } from "../../../../shared/ownership/snapshot.ts";
-import { formatOwnerNames, formatShortFieldPath, formatShortValue } from "../../../../shared/ownership/words.ts";
-import { findServerDefault } from "../../../../shared/ownership/writes/defaults.ts";
-import { isNormalizedByDeployer } from "../../../../shared/ownership/writes/sentObject.ts";
+import { findServerDefault } from "../../../../shared/ownership/model/defaults.ts";
+import type { FindingVerdict } from "../../../../shared/ownership/model/finding.ts";
+import type { Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
+import { findAppliersManagedFieldsEntry, findFieldOwners, isApplyEntryOf } from "../../../../shared/ownership/owners/owners.ts";
+import { isNormalizedByDeployer } from "../../../../shared/ownership/prediction/sentObject.ts";
+import { formatOwnerNames, formatShortFieldPath, formatShortValue } from "../../../../shared/ownership/wording/words.ts";
 import type { SchemaType } from "../../../../shared/schema/model.ts";
 import { listValueChildren, valueAtPath } from "../../../../shared/typed/atPath.ts";
 import type { Rule } from "../rule.ts";

@@ -1,9 +1,9 @@
-import { findPodViolations, type PodJudge } from "../../../../shared/ownership/admission/newPods.ts";
-import { findClaimTemplateViolations, findQuotaRefusals } from "../../../../shared/ownership/admission/objectQuotas.ts";
-import { findResourceViolations } from "../../../../shared/ownership/admission/podResources.ts";
-import { findSecurityViolations } from "../../../../shared/ownership/admission/podSecurity.ts";
-import type { Snapshot } from "../../../../shared/ownership/snapshot.ts";
-import { getDecisiveSnapshot } from "../../../../shared/ownership/writes/decisiveWrite.ts";
+import type { Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
+import { findPodViolations, type PodJudge } from "../../../../shared/ownership/refusals/admission/newPods.ts";
+import { findClaimTemplateViolations, findQuotaRefusals } from "../../../../shared/ownership/refusals/admission/objectQuotas.ts";
+import { findResourceViolations } from "../../../../shared/ownership/refusals/admission/podResources.ts";
+import { findSecurityViolations } from "../../../../shared/ownership/refusals/admission/podSecurity.ts";
+import { getDecisiveSnapshot } from "../../../../shared/ownership/refusals/decisiveWrite.ts";
 import type { Rule, RuleFinding } from "../rule.ts";
 
 /**

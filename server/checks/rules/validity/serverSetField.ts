@@ -2,12 +2,12 @@ import { equalPaths, type FieldPath, fieldPath } from "../../../../shared/fieldp
 import { has } from "../../../../shared/fieldpath/set.ts";
 import { stringAt, valueAt } from "../../../../shared/fieldpath/value.ts";
 import { hasPlaceholderAtOrBelow } from "../../../../shared/manifest/placeholders.ts";
-import { findNullTemplateTimestamps } from "../../../../shared/ownership/fields/exportLeftovers.ts";
-import { adviseFieldRemoval, type FindingStatement, type Severity } from "../../../../shared/ownership/finding.ts";
-import { isApplyEntryOf } from "../../../../shared/ownership/owners.ts";
-import { getUpToDateLiveObject, type Snapshot } from "../../../../shared/ownership/snapshot.ts";
-import { isServerSideOrUnknownApplier } from "../../../../shared/ownership/validation/schemaProblems.ts";
-import { getServerSideFailureVerdict } from "../../../../shared/ownership/words.ts";
+import { adviseFieldRemoval, type FindingStatement, type Severity } from "../../../../shared/ownership/model/finding.ts";
+import { getUpToDateLiveObject, type Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
+import { isApplyEntryOf } from "../../../../shared/ownership/owners/owners.ts";
+import { findNullTemplateTimestamps } from "../../../../shared/ownership/prediction/fields/exportLeftovers.ts";
+import { isServerSideOrUnknownApplier } from "../../../../shared/ownership/prediction/schemaProblems.ts";
+import { getServerSideFailureVerdict } from "../../../../shared/ownership/wording/words.ts";
 import type { Rule } from "../rule.ts";
 
 /**

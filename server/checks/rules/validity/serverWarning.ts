@@ -1,5 +1,5 @@
 import { fieldPath } from "../../../../shared/fieldpath/pathElement.ts";
-import { getUpToDateLiveObject } from "../../../../shared/ownership/snapshot.ts";
+import { getUpToDateLiveObject } from "../../../../shared/ownership/model/snapshot.ts";
 import type { Rule } from "../rule.ts";
 
 /**

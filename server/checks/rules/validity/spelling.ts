@@ -1,8 +1,8 @@
 import { stringAt } from "../../../../shared/fieldpath/value.ts";
 import { hasPlaceholderAtOrBelow } from "../../../../shared/manifest/placeholders.ts";
-import { isRestoredByDefaulting, listChangedFields } from "../../../../shared/ownership/fields/changedFields.ts";
-import { findFieldOwners, isApplyEntryOf } from "../../../../shared/ownership/owners.ts";
-import { explainEquivalentValues } from "../../../../shared/ownership/text/changeText.ts";
+import { findFieldOwners, isApplyEntryOf } from "../../../../shared/ownership/owners/owners.ts";
+import { isRestoredByDefaulting, listChangedFields } from "../../../../shared/ownership/prediction/fields/changedFields.ts";
+import { explainEquivalentValues } from "../../../../shared/ownership/wording/changeText.ts";
 import { valueAtPath } from "../../../../shared/typed/atPath.ts";
 import type { Rule } from "../rule.ts";
 

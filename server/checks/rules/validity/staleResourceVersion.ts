@@ -1,9 +1,12 @@
 import { fieldPath } from "../../../../shared/fieldpath/pathElement.ts";
 import { stringAt } from "../../../../shared/fieldpath/value.ts";
 import { hasPlaceholderAtOrBelow } from "../../../../shared/manifest/placeholders.ts";
-import { adviseFieldRemoval } from "../../../../shared/ownership/finding.ts";
-import { getUpToDateLiveObject } from "../../../../shared/ownership/snapshot.ts";
-import { lastAppliedPinsResourceVersion, patchClearsResourceVersion } from "../../../../shared/ownership/validation/stateRefusals.ts";
+import { adviseFieldRemoval } from "../../../../shared/ownership/model/finding.ts";
+import { getUpToDateLiveObject } from "../../../../shared/ownership/model/snapshot.ts";
+import {
+  lastAppliedPinsResourceVersion,
+  patchClearsResourceVersion,
+} from "../../../../shared/ownership/refusals/validation/stateRefusals.ts";
 import { buildLastAppliedRemoval, buildOverdueRemoval, lastAppliedRemovalInstruction } from "../advice/lastApplied.ts";
 import type { Rule } from "../rule.ts";
 

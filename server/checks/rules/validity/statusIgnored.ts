@@ -1,8 +1,8 @@
 import { fieldPath } from "../../../../shared/fieldpath/pathElement.ts";
 import { has } from "../../../../shared/fieldpath/set.ts";
 import { isList, isMap, type Value, valueAt } from "../../../../shared/fieldpath/value.ts";
-import type { Snapshot } from "../../../../shared/ownership/snapshot.ts";
-import { ignoredStatusStatement } from "../../../../shared/ownership/words.ts";
+import type { Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
+import { ignoredStatusStatement } from "../../../../shared/ownership/wording/words.ts";
 import type { Rule } from "../rule.ts";
 
 /**

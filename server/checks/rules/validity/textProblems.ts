@@ -3,7 +3,7 @@
 import { fieldPath } from "../../../../shared/fieldpath/pathElement.ts";
 import { fieldPathAtOffset } from "../../../../shared/manifest/locate.ts";
 import type { ManifestDocument, ManifestProblem } from "../../../../shared/manifest/model.ts";
-import type { Snapshot } from "../../../../shared/ownership/snapshot.ts";
+import type { Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
 import { groupBy, memoize } from "../../../../shared/util/collections.ts";
 import type { Rule, RuleFinding } from "../rule.ts";
 

@@ -1,15 +1,15 @@
 import { type FieldPath, fieldPath } from "../../../../shared/fieldpath/pathElement.ts";
 import { valueAt } from "../../../../shared/fieldpath/value.ts";
-import type { Snapshot } from "../../../../shared/ownership/snapshot.ts";
+import type { Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
+import { getClientSideToolName } from "../../../../shared/ownership/prediction/clientSideApply.ts";
 import {
   dropsUnknownFields,
   findValidationErrors,
   isDroppedByGoType,
   qualifyBySchema,
   suggestFieldName,
-} from "../../../../shared/ownership/validation/schemaProblems.ts";
-import { formatShortFieldPath } from "../../../../shared/ownership/words.ts";
-import { getClientSideToolName } from "../../../../shared/ownership/writes/clientSideApply.ts";
+} from "../../../../shared/ownership/prediction/schemaProblems.ts";
+import { formatShortFieldPath } from "../../../../shared/ownership/wording/words.ts";
 import { adviseApplyingChartCrds } from "../advice/charts.ts";
 import type { Rule } from "../rule.ts";
 

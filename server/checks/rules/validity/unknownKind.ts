@@ -1,5 +1,5 @@
 import { fieldPath } from "../../../../shared/fieldpath/pathElement.ts";
-import { isKindMissingFromCluster } from "../../../../shared/ownership/outcome.ts";
+import { isKindMissingFromCluster } from "../../../../shared/ownership/refusals/outcome.ts";
 import { adviseApplyingChartCrds } from "../advice/charts.ts";
 import type { Rule } from "../rule.ts";
 

@@ -2,8 +2,8 @@ import { field, fieldPath } from "../../../../shared/fieldpath/pathElement.ts";
 import { has } from "../../../../shared/fieldpath/set.ts";
 import { isMap, valueAt } from "../../../../shared/fieldpath/value.ts";
 import { hasPlaceholderAtOrBelow } from "../../../../shared/manifest/placeholders.ts";
-import { isPartialManifest } from "../../../../shared/ownership/fields/droppedFields.ts";
-import { isApplyEntryOf } from "../../../../shared/ownership/owners.ts";
+import { isApplyEntryOf } from "../../../../shared/ownership/owners/owners.ts";
+import { isPartialManifest } from "../../../../shared/ownership/prediction/fields/droppedFields.ts";
 import { formatList, pluralize } from "../../../../shared/util/text.ts";
 import type { Rule } from "../rule.ts";
 

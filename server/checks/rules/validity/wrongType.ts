@@ -2,10 +2,10 @@ import { equalPaths, type FieldPath } from "../../../../shared/fieldpath/pathEle
 import { isCollection, isList, isMap, type Value } from "../../../../shared/fieldpath/value.ts";
 import { findMetadataTypeError } from "../../../../shared/manifest/kubectlValues.ts";
 import { hasSecretValues, readWrittenScalar } from "../../../../shared/manifest/writtenText.ts";
-import type { FindingStatement } from "../../../../shared/ownership/finding.ts";
-import type { Snapshot } from "../../../../shared/ownership/snapshot.ts";
-import { findValidationErrors, qualifyBySchema, selectTypedPart } from "../../../../shared/ownership/validation/schemaProblems.ts";
-import { formatShortFieldPath, formatShortValue } from "../../../../shared/ownership/words.ts";
+import type { FindingStatement } from "../../../../shared/ownership/model/finding.ts";
+import type { Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
+import { findValidationErrors, qualifyBySchema, selectTypedPart } from "../../../../shared/ownership/prediction/schemaProblems.ts";
+import { formatShortFieldPath, formatShortValue } from "../../../../shared/ownership/wording/words.ts";
 import { resolveSchemaType, selectTypeMatchingValue } from "../../../../shared/schema/resolve.ts";
 import { typeAtPath, valueAtPath } from "../../../../shared/typed/atPath.ts";
 import type { Rule } from "../rule.ts";

@@ -1,6 +1,6 @@
 import { hasPlaceholderAtOrBelow } from "../../../../shared/manifest/placeholders.ts";
 import { listAmbiguousYamlScalars } from "../../../../shared/manifest/writtenText.ts";
-import { formatShortFieldPath, formatShortValue } from "../../../../shared/ownership/words.ts";
+import { formatShortFieldPath, formatShortValue } from "../../../../shared/ownership/wording/words.ts";
 import type { Rule } from "../rule.ts";
 
 /**

@@ -1,6 +1,6 @@
 /** The quick fixes of the findings that only the plan of the user's changes has. */
 import { type Range, rangesTouch } from "../../../../shared/manifest/model.ts";
-import { getStandaloneCommand } from "../../../../shared/ownership/finding.ts";
+import { getStandaloneCommand } from "../../../../shared/ownership/model/finding.ts";
 import { listOccurrences } from "../../../unit/plan/public.ts";
 import type { FileFix, Plan } from "../../../unit/types/public.ts";
 import { toShownFinding } from "../../store/standingFindings.ts";

@@ -1,8 +1,8 @@
 /** The Changes view: data loss and failures, then what each unit deletes, replaces, updates and creates. Each fact has one row. */
 
 import path from "node:path";
-import { composeFindingHeadline, composeShortHeadline } from "../../../../shared/ownership/finding.ts";
-import { formatShortFieldPath } from "../../../../shared/ownership/words.ts";
+import { composeFindingHeadline, composeShortHeadline } from "../../../../shared/ownership/model/finding.ts";
+import { formatShortFieldPath } from "../../../../shared/ownership/wording/words.ts";
 import type { ChangesTree, OwnershipTreeNode } from "../../../../shared/protocol/units.ts";
 import { groupBy } from "../../../../shared/util/collections.ts";
 import { formatCount, formatList, toSanitizedLine } from "../../../../shared/util/text.ts";

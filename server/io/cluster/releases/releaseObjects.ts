@@ -10,7 +10,7 @@ import {
   type ReleaseMember,
   toInstalledReleases,
   toReleaseMember,
-} from "../../../../shared/ownership/installedReleases.ts";
+} from "../../../../shared/ownership/owners/installedReleases.ts";
 import { findBundledKind } from "../../../../shared/schema/bundled.ts";
 import { getGroupKind } from "../../../../shared/schema/kindNames.ts";
 import { mapConcurrently } from "../../async/mapConcurrently.ts";

@@ -2,7 +2,7 @@
 
 import path from "node:path";
 import { findChangeBase } from "../../../../shared/changeBase.ts";
-import type { Commit, CommitHistory } from "../../../../shared/ownership/history/model.ts";
+import type { Commit, CommitHistory } from "../../../../shared/ownership/model/history.ts";
 import { createBatchQueue } from "../../async/batchQueue.ts";
 import { toSlashes } from "../findFiles.ts";
 import { decodeText } from "../textEncoding.ts";

@@ -2,12 +2,12 @@
 
 import { fieldPath } from "../../../../shared/fieldpath/pathElement.ts";
 import { listAt, stringAt, type Value, valueAt } from "../../../../shared/fieldpath/value.ts";
-import type { ApplyPolicy, ObjectRecreationPolicy } from "../../../../shared/ownership/applyPolicy.ts";
-import { describeHelmOrArgoHook } from "../../../../shared/ownership/deployers.ts";
-import type { FindingStatement } from "../../../../shared/ownership/finding.ts";
-import type { AppliedRevisions } from "../../../../shared/ownership/history/model.ts";
-import { argoDefaultManager, argoManager } from "../../../../shared/ownership/managerTable.ts";
-import type { ApplyMethod } from "../../../../shared/ownership/snapshot.ts";
+import type { ApplyPolicy, ObjectRecreationPolicy } from "../../../../shared/ownership/model/applyPolicy.ts";
+import type { FindingStatement } from "../../../../shared/ownership/model/finding.ts";
+import type { AppliedRevisions } from "../../../../shared/ownership/model/history.ts";
+import type { ApplyMethod } from "../../../../shared/ownership/model/snapshot.ts";
+import { describeHelmOrArgoHook } from "../../../../shared/ownership/owners/deployers.ts";
+import { argoDefaultManager, argoManager } from "../../../../shared/ownership/owners/managerTable.ts";
 import type { ObjectKey } from "../../../io/cluster/ports.ts";
 import {
   type ApplyRequest,

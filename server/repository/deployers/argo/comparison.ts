@@ -2,9 +2,9 @@
 
 import { equalValues } from "../../../../shared/fieldpath/compare.ts";
 import { isMap, listAt, stringAt, stringsAt, type Value, type ValueList, valueAt } from "../../../../shared/fieldpath/value.ts";
-import type { ComparisonPolicy } from "../../../../shared/ownership/comparison/model.ts";
-import type { FieldSelector } from "../../../../shared/ownership/fieldSelector.ts";
-import { argoManager } from "../../../../shared/ownership/managerTable.ts";
+import type { ComparisonPolicy } from "../../../../shared/ownership/model/comparison.ts";
+import type { FieldSelector } from "../../../../shared/ownership/model/fieldSelector.ts";
+import { argoManager } from "../../../../shared/ownership/owners/managerTable.ts";
 import { findBundledType } from "../../../../shared/schema/bundled.ts";
 import { memoize } from "../../../../shared/util/collections.ts";
 import { type ApplyRequest, type DeployerConfig, describeController, identifyObject, toControllerObject } from "../deployer.ts";

@@ -3,7 +3,7 @@
  * none of its objects.
  */
 import { stringAt, stringsAt, type Value, valueAt } from "../../../../shared/fieldpath/value.ts";
-import { formatObjectKey } from "../../../../shared/ownership/words.ts";
+import { formatObjectKey } from "../../../../shared/ownership/wording/words.ts";
 import { getGroupKind } from "../../../../shared/schema/kindNames.ts";
 import { applyFails, buildFails } from "../../../checks/rules/public.ts";
 import type { DeployerConfig } from "../deployer.ts";

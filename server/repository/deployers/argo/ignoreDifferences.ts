@@ -1,6 +1,6 @@
 /** `ignoreDifferences` of an Application and of argocd-cm. Counterpart in Go: Argo CD's `normalizeTargetResources`. */
 import { listAt, stringAt, stringsAt, type Value } from "../../../../shared/fieldpath/value.ts";
-import type { IgnoredFieldsPolicy, IgnoredFieldsRule } from "../../../../shared/ownership/applyPolicy.ts";
+import type { IgnoredFieldsPolicy, IgnoredFieldsRule } from "../../../../shared/ownership/model/applyPolicy.ts";
 import { type ApplyRequest, describeController, type IgnoreList, identifyObject } from "../deployer.ts";
 import { maxFieldSelectors, parseJqPath, parseJsonPointer } from "../fieldSelectors.ts";
 import { matchesArgoGlob } from "../globs.ts";

@@ -5,10 +5,10 @@
 
 import { refuseOversizedAnnotations, withLastApplied } from "../../../../shared/clientside/lastApplied.ts";
 import { stringAt } from "../../../../shared/fieldpath/value.ts";
-import type { ManagerAdoptionPolicy } from "../../../../shared/ownership/applyPolicy.ts";
-import type { FindingStatement } from "../../../../shared/ownership/finding.ts";
-import { kubectlClientSideManager } from "../../../../shared/ownership/managerTable.ts";
-import type { ApplyMethod } from "../../../../shared/ownership/snapshot.ts";
+import type { ManagerAdoptionPolicy } from "../../../../shared/ownership/model/applyPolicy.ts";
+import type { FindingStatement } from "../../../../shared/ownership/model/finding.ts";
+import type { ApplyMethod } from "../../../../shared/ownership/model/snapshot.ts";
+import { kubectlClientSideManager } from "../../../../shared/ownership/owners/managerTable.ts";
 import type { ApplyRequest } from "../deployer.ts";
 import { readAppSyncOptions } from "./sync/syncOptions.ts";
 import { isVersionAtLeast } from "./version.ts";

@@ -5,7 +5,7 @@
  * allow the sync.
  */
 import { isList, listAt, stringAt, stringsAt, type Value, valueAt } from "../../../../shared/fieldpath/value.ts";
-import { formatObjectKey } from "../../../../shared/ownership/words.ts";
+import { formatObjectKey } from "../../../../shared/ownership/wording/words.ts";
 import { projectRefuses } from "../../../checks/rules/public.ts";
 import type { DeployerConfig } from "../deployer.ts";
 import { matchesArgoGlob } from "../globs.ts";

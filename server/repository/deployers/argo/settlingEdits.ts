@@ -6,7 +6,7 @@
 import { equalValues } from "../../../../shared/fieldpath/compare.ts";
 import { stringsAt, type Value } from "../../../../shared/fieldpath/value.ts";
 import type { KeyPath } from "../../../../shared/manifest/setValue.ts";
-import { removeSelectedFields } from "../../../../shared/ownership/comparison/normalize.ts";
+import { removeSelectedFields } from "../../../../shared/ownership/consequences/comparison/normalize.ts";
 import type { SettlingEdits } from "../fieldHandover.ts";
 import { compareOptionsKey, readCompareOptions } from "./comparison.ts";
 import { createIgnoreRule, respectOption } from "./fieldHandover.ts";

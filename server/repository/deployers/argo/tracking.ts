@@ -6,8 +6,8 @@
 import { fieldPath } from "../../../../shared/fieldpath/pathElement.ts";
 import { has } from "../../../../shared/fieldpath/set.ts";
 import { isMap, stringAt, type Value, valueAt } from "../../../../shared/fieldpath/value.ts";
-import { getManagerDisplayName, getManagerTool } from "../../../../shared/ownership/managers.ts";
-import { decodeLiveObject } from "../../../../shared/ownership/snapshot.ts";
+import { decodeLiveObject } from "../../../../shared/ownership/model/snapshot.ts";
+import { getManagerDisplayName, getManagerTool } from "../../../../shared/ownership/owners/managers.ts";
 import { type ApplyRequest, type DeployerConfig, identifyObject, isSameTrackingOwner, type TrackingOwner } from "../deployer.ts";
 import { isVersionAtLeast } from "./version.ts";
 

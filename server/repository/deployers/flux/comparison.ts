@@ -1,8 +1,8 @@
 /** How Flux looks for drift: by a server-side dry run. Counterparts in Go: `hasDrifted` of fluxcd/pkg/ssa, and helm-controller's `action.Diff`. */
 
 import { stringAt } from "../../../../shared/fieldpath/value.ts";
-import type { ComparisonPolicy } from "../../../../shared/ownership/comparison/model.ts";
-import { fluxManager } from "../../../../shared/ownership/managerTable.ts";
+import type { ComparisonPolicy } from "../../../../shared/ownership/model/comparison.ts";
+import { fluxManager } from "../../../../shared/ownership/owners/managerTable.ts";
 import { type ApplyRequest, describeController } from "../deployer.ts";
 import { hasLabelOrAnnotation } from "./controller.ts";
 import { selectIgnoredFields } from "./ignoreRules.ts";

@@ -1,7 +1,7 @@
 /** Helpers shared by the deployers for Flux's kustomize-controller and helm-controller. */
 
 import { asMap, isMap, listAt, stringAt, type Value, valueAt } from "../../../../shared/fieldpath/value.ts";
-import type { ApplyPolicy } from "../../../../shared/ownership/applyPolicy.ts";
+import type { ApplyPolicy } from "../../../../shared/ownership/model/applyPolicy.ts";
 import type { ObjectKey } from "../../../io/cluster/ports.ts";
 import {
   type ApplyRequest,

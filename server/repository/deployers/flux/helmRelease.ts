@@ -9,11 +9,11 @@ import type {
   ObjectRecreationPolicy,
   Protection,
   PrunePolicy,
-} from "../../../../shared/ownership/applyPolicy.ts";
-import { fluxHelmManager } from "../../../../shared/ownership/managerTable.ts";
-import { isApplyEntryOf } from "../../../../shared/ownership/owners.ts";
-import { findOwningHelmRelease } from "../../../../shared/ownership/owningRelease.ts";
-import type { ApplyMethod } from "../../../../shared/ownership/snapshot.ts";
+} from "../../../../shared/ownership/model/applyPolicy.ts";
+import type { ApplyMethod } from "../../../../shared/ownership/model/snapshot.ts";
+import { fluxHelmManager } from "../../../../shared/ownership/owners/managerTable.ts";
+import { isApplyEntryOf } from "../../../../shared/ownership/owners/owners.ts";
+import { findOwningHelmRelease } from "../../../../shared/ownership/owners/owningRelease.ts";
 import {
   type ApplyRequest,
   type CascadingDeletion,

@@ -1,7 +1,7 @@
 /** The ignore rules of a Kustomization and of a HelmRelease's drift detection. Counterpart in Go: `jsondiff.IgnoreRule` of fluxcd/pkg/ssa. */
 import { listAt, stringAt, stringsAt, type Value } from "../../../../shared/fieldpath/value.ts";
 import { matchesSelectorRequirement, splitSelectorRequirements } from "../../../../shared/manifest/labelSelector.ts";
-import type { FieldSelector } from "../../../../shared/ownership/fieldSelector.ts";
+import type { FieldSelector } from "../../../../shared/ownership/model/fieldSelector.ts";
 import { matchesGoRegexp } from "../../../../shared/schema/pattern.ts";
 import { type ApplyRequest, type IgnoreList, identifyObject } from "../deployer.ts";
 import { maxFieldSelectors, parseJsonPointer } from "../fieldSelectors.ts";

@@ -1,9 +1,14 @@
 /** How kustomize-controller applies a Kustomization. Counterpart in Go: its `apply` and `prune`, and fluxcd/pkg/ssa. */
 
 import { listAt, stringAt, type Value, valueAt } from "../../../../shared/fieldpath/value.ts";
-import type { ApplyPolicy, ManagerAdoptionPolicy, ObjectRecreationPolicy, Protection } from "../../../../shared/ownership/applyPolicy.ts";
-import type { AppliedRevisions } from "../../../../shared/ownership/history/model.ts";
-import { fluxManager } from "../../../../shared/ownership/managerTable.ts";
+import type {
+  ApplyPolicy,
+  ManagerAdoptionPolicy,
+  ObjectRecreationPolicy,
+  Protection,
+} from "../../../../shared/ownership/model/applyPolicy.ts";
+import type { AppliedRevisions } from "../../../../shared/ownership/model/history.ts";
+import { fluxManager } from "../../../../shared/ownership/owners/managerTable.ts";
 import {
   type ApplyRequest,
   type CascadingDeletion,

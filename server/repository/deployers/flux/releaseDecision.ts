@@ -5,7 +5,7 @@
 
 import { equalValues, isSatisfiedByLive } from "../../../../shared/fieldpath/compare.ts";
 import { listAt, stringAt, type Value, valueAt } from "../../../../shared/fieldpath/value.ts";
-import type { ReleaseUninstall } from "../../../../shared/ownership/applyPolicy.ts";
+import type { ReleaseUninstall } from "../../../../shared/ownership/model/applyPolicy.ts";
 import type { DecisionRequest, UnitDecision } from "../deployer.ts";
 import { readInventory } from "./controller.ts";
 import { composeReleaseName } from "./helmReleaseDiscovery.ts";

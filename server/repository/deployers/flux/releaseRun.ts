@@ -1,8 +1,8 @@
 /** What one reconciliation of a HelmRelease does to its objects. Counterpart in Go: `AtomicRelease.Reconcile`. */
 
 import { stringAt, type Value, valueAt } from "../../../../shared/fieldpath/value.ts";
-import { toUnreadObject } from "../../../../shared/ownership/data/judgeDeletion.ts";
-import { formatObjectKey } from "../../../../shared/ownership/words.ts";
+import { toUnreadObject } from "../../../../shared/ownership/consequences/data/judgeDeletion.ts";
+import { formatObjectKey } from "../../../../shared/ownership/wording/words.ts";
 import { formatList } from "../../../../shared/util/text.ts";
 import { deferredApply, describeDataLostByDeletion, reinstallsRelease } from "../../../checks/rules/public.ts";
 import { type DeployerConfig, startsNothing, type UnitDecision, type UnitRun } from "../deployer.ts";

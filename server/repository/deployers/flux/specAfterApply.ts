@@ -4,9 +4,9 @@ import { kubectlManager } from "../../../../shared/apply/lastApplied.ts";
 import { fieldPath } from "../../../../shared/fieldpath/pathElement.ts";
 import { has } from "../../../../shared/fieldpath/set.ts";
 import { type Value, valueAt } from "../../../../shared/fieldpath/value.ts";
-import { getManagerTool, isHelmManager } from "../../../../shared/ownership/managers.ts";
-import { beforeFirstApplyManager, fluxManager, kubectlClientSideManager } from "../../../../shared/ownership/managerTable.ts";
-import { decodeLiveObject } from "../../../../shared/ownership/snapshot.ts";
+import { decodeLiveObject } from "../../../../shared/ownership/model/snapshot.ts";
+import { getManagerTool, isHelmManager } from "../../../../shared/ownership/owners/managers.ts";
+import { beforeFirstApplyManager, fluxManager, kubectlClientSideManager } from "../../../../shared/ownership/owners/managerTable.ts";
 import { type DecisionRequest, describeController, isSameTrackingOwner, toControllerObject, type UnitDecision } from "../deployer.ts";
 import { kustomizeApiGroup, readOwnerLabels } from "./controller.ts";
 

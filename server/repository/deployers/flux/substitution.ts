@@ -6,7 +6,7 @@
 import { appendToPointer } from "../../../../shared/fieldpath/jsonPointer.ts";
 import { isList, isMap, listAt, someString, stringAt, type Value, valueAt } from "../../../../shared/fieldpath/value.ts";
 import { readDocumentsAsKubectl } from "../../../../shared/manifest/kubectlValues.ts";
-import type { UnsetVariables } from "../../../../shared/ownership/renderFacts.ts";
+import type { UnsetVariables } from "../../../../shared/ownership/model/renderFacts.ts";
 import { toValueSource } from "../../render/kustomize/sources.ts";
 import { type LocatedValue, listFieldsAt, sliceLocatedText } from "../../render/locatedValues.ts";
 import type { FieldSource, RenderedObject, Rendering } from "../../render/model.ts";

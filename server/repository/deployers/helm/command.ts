@@ -2,9 +2,9 @@
 
 import { stringAt, type Value } from "../../../../shared/fieldpath/value.ts";
 import { isKeptByResourcePolicy, readReleaseAnnotations } from "../../../../shared/manifest/helmMetadata.ts";
-import type { ApplyPolicy, ManagerAdoptionPolicy, PrunePolicy } from "../../../../shared/ownership/applyPolicy.ts";
-import { isHelmManager } from "../../../../shared/ownership/managers.ts";
-import type { ApplyMethod, LiveObject } from "../../../../shared/ownership/snapshot.ts";
+import type { ApplyPolicy, ManagerAdoptionPolicy, PrunePolicy } from "../../../../shared/ownership/model/applyPolicy.ts";
+import type { ApplyMethod, LiveObject } from "../../../../shared/ownership/model/snapshot.ts";
+import { isHelmManager } from "../../../../shared/ownership/owners/managers.ts";
 import { type ApplyRequest, type Deployer, isSameTrackingOwner, type TrackingOwner } from "../deployer.ts";
 import { helmHooks } from "./hooks.ts";
 import { runHelmPreflight } from "./preflight.ts";

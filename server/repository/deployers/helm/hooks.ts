@@ -2,9 +2,9 @@
 
 import { stringAt, type Value } from "../../../../shared/fieldpath/value.ts";
 import { hookAnnotation, isKeptByResourcePolicy, readHookEvents } from "../../../../shared/manifest/helmMetadata.ts";
-import type { PrunePolicy } from "../../../../shared/ownership/applyPolicy.ts";
-import { findOwningHelmRelease } from "../../../../shared/ownership/owningRelease.ts";
-import { formatObjectKey } from "../../../../shared/ownership/words.ts";
+import type { PrunePolicy } from "../../../../shared/ownership/model/applyPolicy.ts";
+import { findOwningHelmRelease } from "../../../../shared/ownership/owners/owningRelease.ts";
+import { formatObjectKey } from "../../../../shared/ownership/wording/words.ts";
 import { describeDataLostByDeletion, existingHook } from "../../../checks/rules/public.ts";
 import { type HookHandling, isSameTrackingOwner } from "../deployer.ts";
 import type { HookRequest, HookRun } from "../preflight.ts";

@@ -1,8 +1,8 @@
 /** What Helm checks or discards before it applies any object of a release. Counterpart in Go: `prepareUpgrade` and `performUpgrade`. */
 
-import type { CommandEffect } from "../../../../shared/ownership/commandEffect.ts";
-import type { AdvisedCommand } from "../../../../shared/ownership/finding.ts";
-import { composeCommandLine, getCommandContext } from "../../../../shared/ownership/text/kubectlCommands.ts";
+import type { CommandEffect } from "../../../../shared/ownership/model/commandEffect.ts";
+import type { AdvisedCommand } from "../../../../shared/ownership/model/finding.ts";
+import { composeCommandLine, getCommandContext } from "../../../../shared/ownership/wording/kubectlCommands.ts";
 import { formatList, pluralize } from "../../../../shared/util/text.ts";
 import { dropsValues, releaseBlocked, releaseTooLarge, removedApi } from "../../../checks/rules/public.ts";
 import type { PreflightRequest } from "../preflight.ts";

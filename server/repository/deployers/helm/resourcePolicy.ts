@@ -4,8 +4,8 @@ import { fieldPath } from "../../../../shared/fieldpath/pathElement.ts";
 import { has } from "../../../../shared/fieldpath/set.ts";
 import type { Value } from "../../../../shared/fieldpath/value.ts";
 import { resourcePolicyAnnotation } from "../../../../shared/manifest/helmMetadata.ts";
-import { isHelmManager } from "../../../../shared/ownership/managers.ts";
-import { decodeLiveObject } from "../../../../shared/ownership/snapshot.ts";
+import { decodeLiveObject } from "../../../../shared/ownership/model/snapshot.ts";
+import { isHelmManager } from "../../../../shared/ownership/owners/managers.ts";
 
 const resourcePolicyPath = fieldPath("metadata", "annotations", resourcePolicyAnnotation);
 

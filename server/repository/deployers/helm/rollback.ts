@@ -5,8 +5,8 @@
 
 import { stringAt, valueAt } from "../../../../shared/fieldpath/value.ts";
 import type { ReleaseRevision } from "../../../../shared/manifest/helmMetadata.ts";
-import type { RolledBackObject } from "../../../../shared/ownership/commandEffect.ts";
-import { findOwningHelmRelease } from "../../../../shared/ownership/owningRelease.ts";
+import type { RolledBackObject } from "../../../../shared/ownership/model/commandEffect.ts";
+import { findOwningHelmRelease } from "../../../../shared/ownership/owners/owningRelease.ts";
 import { isSameTrackingOwner } from "../deployer.ts";
 import type { PreflightRequest } from "../preflight.ts";
 

@@ -1,6 +1,6 @@
 import { stringAt, type Value } from "../../../../shared/fieldpath/value.ts";
 import { isKeptByResourcePolicy } from "../../../../shared/manifest/helmMetadata.ts";
-import type { PrunePolicy, ReleaseUninstall } from "../../../../shared/ownership/applyPolicy.ts";
+import type { PrunePolicy, ReleaseUninstall } from "../../../../shared/ownership/model/applyPolicy.ts";
 import { isKeepPolicyFromChart } from "./resourcePolicy.ts";
 
 /**

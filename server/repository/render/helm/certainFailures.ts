@@ -1,6 +1,6 @@
 /** Decides whether the real Helm fails as our isolated run did, and finds the value that makes a chart refuse. */
 import { createLineIndex } from "../../../../shared/manifest/lineIndex.ts";
-import { kubePatchInputName } from "../../../../shared/ownership/renderFacts.ts";
+import { kubePatchInputName } from "../../../../shared/ownership/model/renderFacts.ts";
 import { locateKey } from "../locatedValues.ts";
 import type { RenderProblem } from "../model.ts";
 import { getChartFileText } from "./chartFiles.ts";

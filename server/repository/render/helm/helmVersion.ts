@@ -1,6 +1,6 @@
 /** Chooses the Helm that renders a chart, and finds out its major version. Helm 3 and 4 render some templates differently. */
 import path from "node:path";
-import type { UnknownTemplateInput } from "../../../../shared/ownership/renderFacts.ts";
+import type { UnknownTemplateInput } from "../../../../shared/ownership/model/renderFacts.ts";
 import { getOrCompute } from "../../../../shared/util/collections.ts";
 import { LRUCache } from "../../../io/caching/lruCache.ts";
 import type { DeployersHelm } from "../../../io/cluster/ports.ts";

@@ -9,7 +9,7 @@ import { printJson } from "../../../../shared/fieldpath/json.ts";
 import { appendToPointer } from "../../../../shared/fieldpath/jsonPointer.ts";
 import { isList, isMap, type Value } from "../../../../shared/fieldpath/value.ts";
 import { withValueAtKeyPath } from "../../../../shared/manifest/setValue.ts";
-import { removeSelectedFields } from "../../../../shared/ownership/comparison/normalize.ts";
+import { removeSelectedFields } from "../../../../shared/ownership/consequences/comparison/normalize.ts";
 import type { IsolationOptions } from "../runIsolated.ts";
 import { selectHooks } from "./hooks.ts";
 import type { ReleaseManifest } from "./manifest.ts";

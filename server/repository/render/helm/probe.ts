@@ -6,7 +6,7 @@
 import { equalValues } from "../../../../shared/fieldpath/compare.ts";
 import { appendToPointer } from "../../../../shared/fieldpath/jsonPointer.ts";
 import { isList, isMap, stringAt, type Value, valueAt } from "../../../../shared/fieldpath/value.ts";
-import { randomInputName, type UnknownTemplateInput } from "../../../../shared/ownership/renderFacts.ts";
+import { randomInputName, type UnknownTemplateInput } from "../../../../shared/ownership/model/renderFacts.ts";
 import { memoize } from "../../../../shared/util/collections.ts";
 import { getFields, type LocatedValue, listItems } from "../locatedValues.ts";
 import type { RenderedObject } from "../model.ts";

@@ -2,7 +2,7 @@
 
 import { printJson } from "../../../../shared/fieldpath/json.ts";
 import { isMap } from "../../../../shared/fieldpath/value.ts";
-import { chartDigestInputName, kubePatchInputName } from "../../../../shared/ownership/renderFacts.ts";
+import { chartDigestInputName, kubePatchInputName } from "../../../../shared/ownership/model/renderFacts.ts";
 import { collectReachable, groupByEachKey, memoize } from "../../../../shared/util/collections.ts";
 import { findChartScopesOfFile } from "./chart.ts";
 import { getChartFileText } from "./chartFiles.ts";

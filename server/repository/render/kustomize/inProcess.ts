@@ -8,7 +8,7 @@
 import path from "node:path";
 import { appendToPointer, splitJsonPointer } from "../../../../shared/fieldpath/jsonPointer.ts";
 import { hasChildren, isList, isMap, listAt, stringAt, type Value, valueAt } from "../../../../shared/fieldpath/value.ts";
-import { removeSelectedFields } from "../../../../shared/ownership/comparison/normalize.ts";
+import { removeSelectedFields } from "../../../../shared/ownership/consequences/comparison/normalize.ts";
 import { groupBy, memoize } from "../../../../shared/util/collections.ts";
 import { getFields, type LocatedValue, listItems } from "../locatedValues.ts";
 import { type FieldSource, RenderError, type RenderedObject, type RenderProblem } from "../model.ts";

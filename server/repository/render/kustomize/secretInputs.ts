@@ -6,7 +6,7 @@ import { createHash } from "node:crypto";
 import path from "node:path";
 import { appendToPointer } from "../../../../shared/fieldpath/jsonPointer.ts";
 import { asMap, isCollection, stringAt, type Value, valueAt } from "../../../../shared/fieldpath/value.ts";
-import type { UnknownTemplateInput } from "../../../../shared/ownership/renderFacts.ts";
+import type { UnknownTemplateInput } from "../../../../shared/ownership/model/renderFacts.ts";
 import { findReadRefusal, type GitSource, mayBeMissingOnlyHere } from "../../../io/files/public.ts";
 import { getFields, type LocatedValue, listItems, locateValueOnly } from "../locatedValues.ts";
 import { RenderError, type RenderedObject, type Rendering, type RenderProblem } from "../model.ts";

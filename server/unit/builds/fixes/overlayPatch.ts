@@ -23,7 +23,7 @@ import {
   valueAtKeyPath,
   withValueAtKeyPath,
 } from "../../../../shared/manifest/setValue.ts";
-import { createPatchOperation } from "../../../../shared/ownership/text/kubectlCommands.ts";
+import { createPatchOperation } from "../../../../shared/ownership/wording/kubectlCommands.ts";
 import { jsonPointerToFieldPath, listValueChildren, typeAtPath } from "../../../../shared/typed/atPath.ts";
 import { fitFieldIntoTitle } from "../../../checks/fixes/public.ts";
 import { kustomizationNames } from "../../../io/files/public.ts";

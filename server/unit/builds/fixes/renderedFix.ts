@@ -10,7 +10,7 @@ import { applyEdits } from "../../../../shared/manifest/applyEdits.ts";
 import { shiftEdits, type TextEdit } from "../../../../shared/manifest/model.ts";
 import { parseDocument } from "../../../../shared/manifest/parseDocument.ts";
 import type { KeyPath } from "../../../../shared/manifest/setValue.ts";
-import type { Snapshot } from "../../../../shared/ownership/snapshot.ts";
+import type { Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
 import { jsonPointerToFieldPath, valueAtPath } from "../../../../shared/typed/atPath.ts";
 import type { FieldSource, RenderedObject } from "../../../repository/render/public.ts";
 import type { FileAnalyzer } from "../../analysis/analysis.ts";

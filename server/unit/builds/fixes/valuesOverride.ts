@@ -4,7 +4,7 @@ import { toJsonPointer } from "../../../../shared/fieldpath/jsonPointer.ts";
 import { isList, isMap, type Value } from "../../../../shared/fieldpath/value.ts";
 import { orderKeysLike } from "../../../../shared/manifest/neighbourStyle.ts";
 import { type KeyPath, parseYamlDocumentAt, setValueInYamlText, valueAtKeyPath } from "../../../../shared/manifest/setValue.ts";
-import { formatShortValue } from "../../../../shared/ownership/words.ts";
+import { formatShortValue } from "../../../../shared/ownership/wording/words.ts";
 import { formatCount } from "../../../../shared/util/text.ts";
 import { fitTextIntoTitle } from "../../../checks/fixes/public.ts";
 import type { FieldSource, RenderedObject } from "../../../repository/render/public.ts";

@@ -2,8 +2,8 @@
 
 import { pathsOverlap } from "../../../../shared/fieldpath/pathElement.ts";
 import { labelIntent } from "../../../../shared/intents.ts";
-import type { ChangedBy } from "../../../../shared/ownership/authorship.ts";
-import { formatObjectKey } from "../../../../shared/ownership/words.ts";
+import type { ChangedBy } from "../../../../shared/ownership/prediction/history/authorship.ts";
+import { formatObjectKey } from "../../../../shared/ownership/wording/words.ts";
 import { type Consequence, type NextApply, type OptionText, summarizeConsequences } from "../../../checks/resolutions/public.ts";
 import type { ObjectFinding, PlanFinding } from "../../types/findings.ts";
 import type { DisputeReport, ObjectEffects, Resolution } from "../../types/resolutions.ts";

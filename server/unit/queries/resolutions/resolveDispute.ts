@@ -7,10 +7,10 @@
 import { printJson } from "../../../../shared/fieldpath/json.ts";
 import { isCollection } from "../../../../shared/fieldpath/value.ts";
 import { type Intent, intents } from "../../../../shared/intents.ts";
-import { rewordFinding } from "../../../../shared/ownership/finding.ts";
-import { formatLiveAndFileValues } from "../../../../shared/ownership/text/changeText.ts";
-import { formatFieldPaths } from "../../../../shared/ownership/text/groupByAncestor.ts";
-import { findUnknownInputAffecting } from "../../../../shared/ownership/unknownInputs.ts";
+import { rewordFinding } from "../../../../shared/ownership/model/finding.ts";
+import { findUnknownInputAffecting } from "../../../../shared/ownership/prediction/unknownInputs.ts";
+import { formatLiveAndFileValues } from "../../../../shared/ownership/wording/changeText.ts";
+import { formatFieldPaths } from "../../../../shared/ownership/wording/groupByAncestor.ts";
 import type { AdvisedIntents, Dispute, SimulationFailure } from "../../../checks/resolutions/public.ts";
 import {
   adviseOnDispute,

@@ -1,7 +1,7 @@
 /** The objects of one apply with their disputes, across the files and the rendering that it sends. */
 
-import type { Snapshot } from "../../../../shared/ownership/snapshot.ts";
-import { isSimulated } from "../../../../shared/ownership/snapshot.ts";
+import type { Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
+import { isSimulated } from "../../../../shared/ownership/model/snapshot.ts";
 import type { Dispute, Proposal } from "../../../checks/resolutions/public.ts";
 import { findDispute, mayBeDisputed } from "../../../checks/resolutions/public.ts";
 import { getObjectId } from "../../../repository/deployers/public.ts";

@@ -5,8 +5,8 @@
 
 import { applyEdits } from "../../../../shared/manifest/applyEdits.ts";
 import { shiftEdits } from "../../../../shared/manifest/model.ts";
-import { formatFieldPaths } from "../../../../shared/ownership/text/groupByAncestor.ts";
-import { formatShortFieldPath } from "../../../../shared/ownership/words.ts";
+import { formatFieldPaths } from "../../../../shared/ownership/wording/groupByAncestor.ts";
+import { formatShortFieldPath } from "../../../../shared/ownership/wording/words.ts";
 import { formatList } from "../../../../shared/util/text.ts";
 import { buildLiveValueEdits } from "../../../checks/fixes/public.ts";
 import type { Proposal, SimulationFailure } from "../../../checks/resolutions/public.ts";

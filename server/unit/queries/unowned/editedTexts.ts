@@ -2,7 +2,7 @@
 
 import { applyEdits, computeSpanningEdit } from "../../../../shared/manifest/applyEdits.ts";
 import { splitDocuments } from "../../../../shared/manifest/documents.ts";
-import type { Snapshot } from "../../../../shared/ownership/snapshot.ts";
+import type { Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
 import { simulateEdits } from "../../../checks/fixes/public.ts";
 import type { RenderedUnit } from "../../../repository/catalog/public.ts";
 import { hasFieldSetInFile } from "../../../repository/render/public.ts";

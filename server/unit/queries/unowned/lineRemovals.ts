@@ -6,9 +6,9 @@ import { sortEdits } from "../../../../shared/manifest/applyEdits.ts";
 import { dropFields, type FieldRemovalResult } from "../../../../shared/manifest/dropFields.ts";
 import { findFieldLocations } from "../../../../shared/manifest/locate.ts";
 import { type Range, shiftEdits, shiftRange } from "../../../../shared/manifest/model.ts";
-import { isManualEdit } from "../../../../shared/ownership/roles.ts";
-import type { Snapshot } from "../../../../shared/ownership/snapshot.ts";
-import { formatObjectKey, formatOwnerNames, formatShortFieldPath } from "../../../../shared/ownership/words.ts";
+import type { Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
+import { isManualEdit } from "../../../../shared/ownership/owners/roles.ts";
+import { formatObjectKey, formatOwnerNames, formatShortFieldPath } from "../../../../shared/ownership/wording/words.ts";
 import { formatList } from "../../../../shared/util/text.ts";
 import {
   findUnownedFields,

@@ -1,5 +1,5 @@
 /** Finds, by rendering, the edits for the unowned fields that deleting a line does not leave to their owner. */
-import type { Snapshot } from "../../../../shared/ownership/snapshot.ts";
+import type { Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
 import { removeChoice } from "../../../../shared/protocol/review.ts";
 import { keepsWritingField, type OwnedField } from "../../../checks/fixes/public.ts";
 import type { UnitBuild } from "../../builds/builds.ts";

@@ -4,7 +4,7 @@
  */
 
 import { isAtOrBelow } from "../../../../shared/fieldpath/pathElement.ts";
-import { formatShortFieldPath } from "../../../../shared/ownership/words.ts";
+import { formatShortFieldPath } from "../../../../shared/ownership/wording/words.ts";
 import type { VerdictAfterEdits } from "../../../../shared/protocol/review.ts";
 import { groupBy } from "../../../../shared/util/collections.ts";
 import { formatList } from "../../../../shared/util/text.ts";

@@ -4,10 +4,10 @@
  * deployer's run. `Obstacles` only explain the other outcomes, and never lead to that verdict.
  */
 
-import type { Finding, FindingVerdict } from "../../../../shared/ownership/finding.ts";
-import { findConflict, predict } from "../../../../shared/ownership/predict.ts";
-import type { Snapshot } from "../../../../shared/ownership/snapshot.ts";
-import { formatObjectKey, formatShortFieldPath } from "../../../../shared/ownership/words.ts";
+import type { Finding, FindingVerdict } from "../../../../shared/ownership/model/finding.ts";
+import type { Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
+import { findConflict, predict } from "../../../../shared/ownership/prediction/predict.ts";
+import { formatObjectKey, formatShortFieldPath } from "../../../../shared/ownership/wording/words.ts";
 import type { VerdictAfterEdits } from "../../../../shared/protocol/review.ts";
 import { type OptionText, withApplyOptions, withCommands } from "../../../checks/resolutions/public.ts";
 import { checkSnapshot, deletionLosesData } from "../../../checks/rules/public.ts";

@@ -1,6 +1,6 @@
 /** Words what an apply does after the steps of a review. `subject` starts the sentence, as in "After these edits, the apply of prod". */
 
-import { formatObjectKey } from "../../../../shared/ownership/words.ts";
+import { formatObjectKey } from "../../../../shared/ownership/wording/words.ts";
 import type { VerdictAfterEdits } from "../../../../shared/protocol/review.ts";
 import { formatCount, formatList } from "../../../../shared/util/text.ts";
 import type { OptionText } from "../../../checks/resolutions/public.ts";

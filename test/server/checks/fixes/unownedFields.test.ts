@@ -1,7 +1,7 @@
 /** "Remove Fields I Don't Own": which fields it lists, and which of them it ticks. */
 import { describe, expect, test } from "vitest";
 import { findUnownedFields } from "../../../../server/checks/fixes/unowned/unownedFields.ts";
-import { formatShortFieldPath } from "../../../../shared/ownership/words.ts";
+import { formatShortFieldPath } from "../../../../shared/ownership/wording/words.ts";
 import { readFixture } from "../../../support/fixture.ts";
 
 function listFields(source: string): readonly string[] {

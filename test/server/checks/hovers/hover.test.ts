@@ -8,7 +8,7 @@ import path from "node:path";
 import { expect, test } from "vitest";
 import { buildHover, buildLiveObjectHover } from "../../../../server/checks/hovers/hover.ts";
 import { checkSnapshot } from "../../../../server/checks/rules/check.ts";
-import type { Snapshot } from "../../../../shared/ownership/snapshot.ts";
+import type { Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
 import { readFixture } from "../../../support/fixture.ts";
 import { describeSnapshotVerdict } from "../../../support/plans.ts";
 

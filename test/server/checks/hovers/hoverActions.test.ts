@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { type HoverAction, selectHoverActions } from "../../../../server/checks/hovers/hover.ts";
-import type { LiveLookupResult } from "../../../../shared/ownership/snapshot.ts";
+import type { LiveLookupResult } from "../../../../shared/ownership/model/snapshot.ts";
 import { readFixture } from "../../../support/fixture.ts";
 import { applier } from "../../../support/snapshots.ts";
 

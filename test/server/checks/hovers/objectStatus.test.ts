@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { describePlanStatus } from "../../../../server/editor/queries/statusItem.ts";
 import type { StatusIcon } from "../../../../shared/messages.ts";
-import type { Applier, LiveLookupResult } from "../../../../shared/ownership/snapshot.ts";
+import type { Applier, LiveLookupResult } from "../../../../shared/ownership/model/snapshot.ts";
 import { readFixture } from "../../../support/fixture.ts";
 import { describeSnapshotVerdict, planSnapshot } from "../../../support/plans.ts";
 import { applier } from "../../../support/snapshots.ts";

@@ -1,8 +1,8 @@
 import { expect, test } from "vitest";
 import { buildWriteDiff, describeChangedFields, explainWrite } from "../../../../server/checks/printers/explainWrite.ts";
 import { parseRequestBody } from "../../../../server/unit/queries/writes.ts";
-import type { Snapshot } from "../../../../shared/ownership/snapshot.ts";
-import type { WriteRequest } from "../../../../shared/ownership/writes/predictWrite.ts";
+import type { WriteRequest } from "../../../../shared/ownership/consequences/predictWrite.ts";
+import type { Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
 import { readFixture } from "../../../support/fixture.ts";
 
 const deployment = `

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { limitInformationFindings } from "../../../../server/checks/printers/foldFindings.ts";
-import type { Severity } from "../../../../shared/ownership/finding.ts";
+import type { Severity } from "../../../../shared/ownership/model/finding.ts";
 
 const finding = (text: string, at: number) => {
   const [message = "", severity = ""] = text.split(":");

@@ -4,7 +4,7 @@ import { expect, test } from "vitest";
 import { buildHover } from "../../../../server/checks/hovers/hover.ts";
 import { escapeMarkdown, formatCode } from "../../../../server/checks/printers/markdown.ts";
 import { parseJson } from "../../../../shared/fieldpath/json.ts";
-import type { LiveLookupResult } from "../../../../shared/ownership/snapshot.ts";
+import type { LiveLookupResult } from "../../../../shared/ownership/model/snapshot.ts";
 import { applier, documentsOf, savedLive, snapshot } from "../../../support/snapshots.ts";
 
 test.each([

@@ -10,7 +10,7 @@ import { fieldPath } from "../../../../shared/fieldpath/pathElement.ts";
 import type { Value } from "../../../../shared/fieldpath/value.ts";
 import { fromPlainJson } from "../../../../shared/fieldpath/value.ts";
 import { intents } from "../../../../shared/intents.ts";
-import type { CommitHistory } from "../../../../shared/ownership/history/model.ts";
+import type { CommitHistory } from "../../../../shared/ownership/model/history.ts";
 import { readFixture } from "../../../support/fixture.ts";
 
 interface History {

@@ -1,7 +1,7 @@
 /** Advice that depends on the tool, the kind or the platform. `checkDiagnostics` asserts that every error and warning has some. */
 import { expect, test } from "vitest";
 import { checkSnapshot } from "../../../../server/checks/rules/check.ts";
-import { composeAdviceWithCommand } from "../../../../shared/ownership/finding.ts";
+import { composeAdviceWithCommand } from "../../../../shared/ownership/model/finding.ts";
 import { readFixture } from "../../../support/fixture.ts";
 
 function adviceFor(options: string, manifest: string, live: string): string {

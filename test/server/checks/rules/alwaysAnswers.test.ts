@@ -1,7 +1,7 @@
 /** What is reported where the applier is uncertain, takes fields over, or is not the object's only author. */
 import { expect, test } from "vitest";
 import { checkSnapshot } from "../../../../server/checks/rules/check.ts";
-import { getFinalApplyOutcome } from "../../../../shared/ownership/outcome.ts";
+import { getFinalApplyOutcome } from "../../../../shared/ownership/refusals/outcome.ts";
 import { readFixture } from "../../../support/fixture.ts";
 
 function analyze(options: string, data: string, live: string) {

@@ -5,7 +5,7 @@ import { expect, test } from "vitest";
 import { checkSnapshot } from "../../../../server/checks/rules/check.ts";
 import { findCommandHarm } from "../../../../server/checks/rules/commands/harm.ts";
 import { fromPlainJson } from "../../../../shared/fieldpath/value.ts";
-import type { CommandEffect } from "../../../../shared/ownership/commandEffect.ts";
+import type { CommandEffect } from "../../../../shared/ownership/model/commandEffect.ts";
 import { readFixture } from "../../../support/fixture.ts";
 
 const root = path.join(import.meta.dirname, "../../../..");

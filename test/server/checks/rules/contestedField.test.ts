@@ -1,8 +1,8 @@
 import { describe, expect, test } from "vitest";
 import { buildHover } from "../../../../server/checks/hovers/hover.ts";
 import { checkSnapshot } from "../../../../server/checks/rules/check.ts";
-import { updateOwnershipHistory } from "../../../../shared/ownership/fields/ownershipChanges.ts";
-import type { LiveObject, OwnershipChange } from "../../../../shared/ownership/snapshot.ts";
+import type { LiveObject, OwnershipChange } from "../../../../shared/ownership/model/snapshot.ts";
+import { updateOwnershipHistory } from "../../../../shared/ownership/owners/ownershipChanges.ts";
 import { checkDiagnostics } from "../../../support/check.ts";
 import { readFixture } from "../../../support/fixture.ts";
 

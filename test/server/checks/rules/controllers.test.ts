@@ -8,7 +8,7 @@ import { findOtherTrackingUnit } from "../../../../server/repository/deployers/o
 import type { ApplyStep } from "../../../../server/repository/deployers/unitRun.ts";
 import { printJson } from "../../../../shared/fieldpath/json.ts";
 import { fromPlainJson } from "../../../../shared/fieldpath/value.ts";
-import { decodeLiveObject, type Snapshot } from "../../../../shared/ownership/snapshot.ts";
+import { decodeLiveObject, type Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
 import { shallowHistoryOf } from "../../../support/commitHistory.ts";
 import { readFixture } from "../../../support/fixture.ts";
 import { listMenu } from "../../../support/menu.ts";

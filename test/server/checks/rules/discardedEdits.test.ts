@@ -3,7 +3,7 @@
 import { expect, test } from "vitest";
 import { checkSnapshot } from "../../../../server/checks/rules/check.ts";
 import { fromPlainJson } from "../../../../shared/fieldpath/value.ts";
-import type { Snapshot } from "../../../../shared/ownership/snapshot.ts";
+import type { Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
 import { shallowHistoryOf } from "../../../support/commitHistory.ts";
 import { readFixture } from "../../../support/fixture.ts";
 

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { checkSnapshot } from "../../../../server/checks/rules/check.ts";
-import type { Snapshot } from "../../../../shared/ownership/snapshot.ts";
+import type { Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
 import { readFixture } from "../../../support/fixture.ts";
 
 /** The findings of a conflict at replicas, with `line` as that line's text. */

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { predict } from "../../../../shared/ownership/predict.ts";
+import { predict } from "../../../../shared/ownership/prediction/predict.ts";
 import { checkDiagnostics } from "../../../support/check.ts";
 import { readFixture } from "../../../support/fixture.ts";
 

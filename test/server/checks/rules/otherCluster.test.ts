@@ -3,7 +3,7 @@
 import { expect, test } from "vitest";
 import { buildHover } from "../../../../server/checks/hovers/hover.ts";
 import { rules } from "../../../../server/checks/rules/rules.ts";
-import type { LiveLookupResult, LiveSource, Snapshot } from "../../../../shared/ownership/snapshot.ts";
+import type { LiveLookupResult, LiveSource, Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
 import { readFixture } from "../../../support/fixture.ts";
 import { ruleExamples } from "../../../support/ruleExamples.ts";
 

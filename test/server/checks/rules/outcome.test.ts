@@ -2,8 +2,8 @@
 
 import { expect, test } from "vitest";
 import { checkSnapshot } from "../../../../server/checks/rules/check.ts";
-import { getFinalApplyOutcome } from "../../../../shared/ownership/outcome.ts";
-import type { Applier } from "../../../../shared/ownership/snapshot.ts";
+import type { Applier } from "../../../../shared/ownership/model/snapshot.ts";
+import { getFinalApplyOutcome } from "../../../../shared/ownership/refusals/outcome.ts";
 import { readFixture } from "../../../support/fixture.ts";
 import { ruleExamples } from "../../../support/ruleExamples.ts";
 import { applier } from "../../../support/snapshots.ts";

@@ -6,7 +6,7 @@ import { planRetirement, type Retirement } from "../../../../server/checks/rules
 import { describeRetirement } from "../../../../server/checks/rules/retirement/retirementText.ts";
 import { printPath } from "../../../../shared/fieldpath/printPath.ts";
 import { fromPlainJson, type Value, valueAt } from "../../../../shared/fieldpath/value.ts";
-import { getUpToDateLiveObject, type Snapshot } from "../../../../shared/ownership/snapshot.ts";
+import { getUpToDateLiveObject, type Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
 import { readFixture } from "../../../support/fixture.ts";
 
 function readSnapshot(source: string): Snapshot {

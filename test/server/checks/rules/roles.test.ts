@@ -3,9 +3,9 @@
 import { describe, expect, test } from "vitest";
 import { checkSnapshot } from "../../../../server/checks/rules/check.ts";
 import { printPath } from "../../../../shared/fieldpath/printPath.ts";
-import type { Finding } from "../../../../shared/ownership/finding.ts";
-import { getManagerRole } from "../../../../shared/ownership/roles.ts";
-import type { Snapshot } from "../../../../shared/ownership/snapshot.ts";
+import type { Finding } from "../../../../shared/ownership/model/finding.ts";
+import type { Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
+import { getManagerRole } from "../../../../shared/ownership/owners/roles.ts";
 import { readFixture } from "../../../support/fixture.ts";
 import { checkResolution } from "../../../support/resolutions.ts";
 

@@ -1,7 +1,7 @@
 /** What the API server refuses by the kind's schema, whatever the owners say: unknown fields, wrong types, items that cannot be told apart. */
 import { describe, expect, test } from "vitest";
 import { checkSnapshot } from "../../../../server/checks/rules/check.ts";
-import { predict } from "../../../../shared/ownership/predict.ts";
+import { predict } from "../../../../shared/ownership/prediction/predict.ts";
 import { checkDiagnostics, checkFix, checkFixAll, fixIds } from "../../../support/check.ts";
 import { expectLinearGrowth } from "../../../support/cpuTime.ts";
 import { readFixture } from "../../../support/fixture.ts";

@@ -1,8 +1,8 @@
 import { describe, expect, test } from "vitest";
 import { checkSnapshot } from "../../../../server/checks/rules/check.ts";
-import { predict } from "../../../../shared/ownership/predict.ts";
-import { maskSecret } from "../../../../shared/ownership/secrets.ts";
-import { decodeLiveObject } from "../../../../shared/ownership/snapshot.ts";
+import { maskSecret } from "../../../../shared/ownership/model/secrets.ts";
+import { decodeLiveObject } from "../../../../shared/ownership/model/snapshot.ts";
+import { predict } from "../../../../shared/ownership/prediction/predict.ts";
 import { checkDiagnostics, checkFix, checkFixAll } from "../../../support/check.ts";
 import { readFixture } from "../../../support/fixture.ts";
 

@@ -2,7 +2,7 @@
 import { expect, test } from "vitest";
 import { findCommandHarm } from "../../../../server/checks/rules/commands/harm.ts";
 import { fromPlainJson, type Value } from "../../../../shared/fieldpath/value.ts";
-import type { RolledBackObject } from "../../../../shared/ownership/commandEffect.ts";
+import type { RolledBackObject } from "../../../../shared/ownership/model/commandEffect.ts";
 
 const text = { type: "string" };
 const open = { type: "object", "x-kubernetes-preserve-unknown-fields": true };

@@ -7,7 +7,7 @@ import { createFilesUnit } from "../../../../server/repository/deployers/applyUn
 import { assemblePlan } from "../../../../server/unit/plan/fragment.ts";
 import type { ObjectFinding, PlanFinding } from "../../../../server/unit/types/findings.ts";
 import type { PlannedObject } from "../../../../server/unit/types/plan.ts";
-import type { Applier, LiveLookupResult } from "../../../../shared/ownership/snapshot.ts";
+import type { Applier, LiveLookupResult } from "../../../../shared/ownership/model/snapshot.ts";
 
 const text = "# 😀\nspec: {replicas: 2}\napiVersion: apps/v1\nkind: Deployment\nmetadata: {name: web}\n";
 const object = { apiVersion: "apps/v1", kind: "Deployment", namespace: "shop", name: "web" };

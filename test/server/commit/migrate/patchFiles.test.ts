@@ -3,7 +3,7 @@ import { readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { expect, test } from "vitest";
 import { writeCommandFiles } from "../../../../server/commit/migrate/public.ts";
-import type { AdvisedCommand } from "../../../../shared/ownership/finding.ts";
+import type { AdvisedCommand } from "../../../../shared/ownership/model/finding.ts";
 import { folderWith } from "../../../support/folder.ts";
 
 const deletion: AdvisedCommand = { line: "kubectl delete job/a", purpose: "delete it", effect: { kind: "delete", orphans: false } };

@@ -6,7 +6,7 @@ import type { JsonReport } from "../../../../server/cli/reports/jsonReport.ts";
 import type { Cluster } from "../../../../server/io/cluster/ports.ts";
 import { fromPlainJson } from "../../../../shared/fieldpath/value.ts";
 import { readDocumentsAsKubectl } from "../../../../shared/manifest/kubectlValues.ts";
-import { listReferences, listRequestedNames } from "../../../../shared/ownership/references.ts";
+import { listReferences, listRequestedNames } from "../../../../shared/ownership/refusals/references.ts";
 import { cli } from "../../../support/cli.ts";
 import { createFakeCluster } from "../../../support/cluster.ts";
 import { folderWith } from "../../../support/folder.ts";

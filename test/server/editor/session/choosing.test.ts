@@ -3,7 +3,7 @@ import { expect, test } from "vitest";
 import type { GitOpsObject } from "../../../../server/io/files/index/gitOps.ts";
 import { chooseOverlayByCluster } from "../../../../server/unit/builds/clusterEvidence.ts";
 import { fromPlainJson, type Value } from "../../../../shared/fieldpath/value.ts";
-import { decodeLiveObject, type LiveLookupResult } from "../../../../shared/ownership/snapshot.ts";
+import { decodeLiveObject, type LiveLookupResult } from "../../../../shared/ownership/model/snapshot.ts";
 
 const source = { from: "file", file: "live.yaml" } as const;
 const live = (metadata: object): LiveLookupResult => ({

@@ -2,8 +2,8 @@ import { describe, expect, test } from "vitest";
 import type { ApplyRequest, DeployerConfig } from "../../../../server/repository/deployers/deployer.ts";
 import { adjustApplierForDeployer, resolveApplyPolicy } from "../../../../server/repository/deployers/policy.ts";
 import type { Value } from "../../../../shared/fieldpath/value.ts";
-import { describeHelmOrArgoHook } from "../../../../shared/ownership/deployers.ts";
-import { type Applier, decodeLiveObject } from "../../../../shared/ownership/snapshot.ts";
+import { type Applier, decodeLiveObject } from "../../../../shared/ownership/model/snapshot.ts";
+import { describeHelmOrArgoHook } from "../../../../shared/ownership/owners/deployers.ts";
 import { applier, configOf, objectOf } from "../../../support/snapshots.ts";
 
 type Decided = Applier & { readonly decided: true };

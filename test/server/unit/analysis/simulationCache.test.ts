@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { checkSnapshot } from "../../../../server/checks/rules/check.ts";
 import { simulateEditsCached } from "../../../../server/unit/analysis/fileFixes.ts";
-import type { Snapshot } from "../../../../shared/ownership/snapshot.ts";
+import type { Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
 import { readFixture } from "../../../support/fixture.ts";
 import { applier } from "../../../support/snapshots.ts";
 

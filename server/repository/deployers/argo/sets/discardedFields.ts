@@ -6,8 +6,8 @@
  */
 import { isList, isMap, type Value, valueAt } from "../../../../../shared/fieldpath/value.ts";
 import { type KeyPath, valueAtKeyPath } from "../../../../../shared/manifest/setValue.ts";
-import type { FieldSelector } from "../../../../../shared/ownership/fieldSelector.ts";
-import { isSetWriteBack } from "../../../../../shared/ownership/managers.ts";
+import type { FieldSelector } from "../../../../../shared/ownership/model/fieldSelector.ts";
+import { isSetWriteBack } from "../../../../../shared/ownership/owners/managers.ts";
 import { type ApplyRequest, identifyObject } from "../../deployer.ts";
 import { maxFieldSelectors } from "../../fieldSelectors.ts";
 import { isVersionAtLeast } from "../version.ts";

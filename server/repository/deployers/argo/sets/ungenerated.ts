@@ -2,7 +2,7 @@
 
 import { equalValues } from "../../../../../shared/fieldpath/compare.ts";
 import { stringAt, type Value, valueAt } from "../../../../../shared/fieldpath/value.ts";
-import type { PrunePolicy } from "../../../../../shared/ownership/applyPolicy.ts";
+import type { PrunePolicy } from "../../../../../shared/ownership/model/applyPolicy.ts";
 import type { Repository } from "../../../../io/files/public.ts";
 import { dropZeroValues } from "../../locatedFields.ts";
 import type { UngeneratedObjects } from "../../unitGeneration.ts";

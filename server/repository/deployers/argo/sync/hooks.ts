@@ -1,9 +1,9 @@
 /** When Argo CD runs a hook, and what becomes of an existing object of its name. Counterpart in Go: pkg/sync/hook of gitops-engine. */
 import { stringAt, type Value, valueAt } from "../../../../../shared/fieldpath/value.ts";
 import { hookAnnotation as helmHookAnnotation } from "../../../../../shared/manifest/helmMetadata.ts";
-import { describeHelmOrArgoHook } from "../../../../../shared/ownership/deployers.ts";
-import type { FindingStatement } from "../../../../../shared/ownership/finding.ts";
-import { formatObjectKey } from "../../../../../shared/ownership/words.ts";
+import type { FindingStatement } from "../../../../../shared/ownership/model/finding.ts";
+import { describeHelmOrArgoHook } from "../../../../../shared/ownership/owners/deployers.ts";
+import { formatObjectKey } from "../../../../../shared/ownership/wording/words.ts";
 import { describeDataLostByDeletion, existingHook } from "../../../../checks/rules/public.ts";
 import type { HookRun } from "../../preflight.ts";
 import type { ApplyStep } from "../../unitRun.ts";

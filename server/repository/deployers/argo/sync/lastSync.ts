@@ -6,8 +6,8 @@
 import path from "node:path";
 import { equalValues } from "../../../../../shared/fieldpath/compare.ts";
 import { isList, isMap, listAt, stringAt, stringsAt, type Value, valueAt, withEntry } from "../../../../../shared/fieldpath/value.ts";
-import { removeSelectedFields } from "../../../../../shared/ownership/comparison/normalize.ts";
-import type { FieldSelector } from "../../../../../shared/ownership/fieldSelector.ts";
+import { removeSelectedFields } from "../../../../../shared/ownership/consequences/comparison/normalize.ts";
+import type { FieldSelector } from "../../../../../shared/ownership/model/fieldSelector.ts";
 import type { GitOpsObject } from "../../../../io/files/public.ts";
 import type { LastSyncFacts, UnitHistory } from "../../deployer.ts";
 import { maxFieldSelectors, parseJqPath, parseJsonPointer } from "../../fieldSelectors.ts";

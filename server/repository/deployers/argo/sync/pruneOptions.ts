@@ -1,6 +1,6 @@
 /** The options that decide whether a sync deletes an object that is no longer in the Application's sources. */
 import { isMap, listAt, stringAt, type Value, valueAt } from "../../../../../shared/fieldpath/value.ts";
-import type { Protection, PrunePolicy } from "../../../../../shared/ownership/applyPolicy.ts";
+import type { Protection, PrunePolicy } from "../../../../../shared/ownership/model/applyPolicy.ts";
 import { type DeployerConfig, describeController } from "../../deployer.ts";
 import { compareOptionsKey, readCompareOptions } from "../comparison.ts";
 import { findLabelCopier } from "../tracking.ts";

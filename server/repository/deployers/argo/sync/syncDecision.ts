@@ -5,7 +5,7 @@
 
 import { equalValues } from "../../../../../shared/fieldpath/compare.ts";
 import { listAt, stringAt, type Value, valueAt } from "../../../../../shared/fieldpath/value.ts";
-import { formatObjectKey } from "../../../../../shared/ownership/words.ts";
+import { formatObjectKey } from "../../../../../shared/ownership/wording/words.ts";
 import { getGroupKind } from "../../../../../shared/schema/kindNames.ts";
 import { deferredApply, deployerOption, generateName } from "../../../../checks/rules/public.ts";
 import type { DeployerConfig, UnitDecision, UnitRun } from "../../deployer.ts";

@@ -1,6 +1,6 @@
 /** Argo CD's sync options: a list in the Application, and a comma-separated annotation on each object. */
 import { stringAt, stringsAt, type Value } from "../../../../../shared/fieldpath/value.ts";
-import type { FindingStatement } from "../../../../../shared/ownership/finding.ts";
+import type { FindingStatement } from "../../../../../shared/ownership/model/finding.ts";
 import { formatList, pluralize } from "../../../../../shared/util/text.ts";
 import type { ApplyRequest, DeployerConfig } from "../../deployer.ts";
 

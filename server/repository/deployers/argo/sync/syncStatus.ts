@@ -1,8 +1,8 @@
 /** Which objects make an Application OutOfSync, before a sync and after one that runs to its end. */
 
 import { stringAt, valueAt } from "../../../../../shared/fieldpath/value.ts";
-import { describeHelmOrArgoHook } from "../../../../../shared/ownership/deployers.ts";
-import { formatObjectKey } from "../../../../../shared/ownership/words.ts";
+import { describeHelmOrArgoHook } from "../../../../../shared/ownership/owners/deployers.ts";
+import { formatObjectKey } from "../../../../../shared/ownership/wording/words.ts";
 import { getGroupKind } from "../../../../../shared/schema/kindNames.ts";
 import { memoize } from "../../../../../shared/util/collections.ts";
 import { formatList } from "../../../../../shared/util/text.ts";

@@ -1,7 +1,7 @@
 /** Whether the sync windows of an AppProject hold an Application back now. Counterparts in Go: `SyncWindows.Matches` and `CanSync`. */
 
 import { isMap, listAt, stringAt, stringsAt, type Value, type ValueMap, valueAt } from "../../../../../shared/fieldpath/value.ts";
-import { parseDuration } from "../../../../../shared/ownership/compareValues.ts";
+import { parseDuration } from "../../../../../shared/ownership/model/compareValues.ts";
 import { memoize } from "../../../../../shared/util/collections.ts";
 import type { DeployerConfig } from "../../deployer.ts";
 import { matchesArgoGlob } from "../../globs.ts";

@@ -3,7 +3,7 @@ import { isList, isMap, stringAt, type Value, type ValueList } from "../../../..
 import { splitDocuments } from "../../../../../shared/manifest/documents.ts";
 import { pairChangedItems } from "../../../../../shared/manifest/entryEdits.ts";
 import { parseYamlDocumentAt, setValueInYamlText } from "../../../../../shared/manifest/setValue.ts";
-import { getUpToDateLiveObject, type Snapshot } from "../../../../../shared/ownership/snapshot.ts";
+import { getUpToDateLiveObject, type Snapshot } from "../../../../../shared/ownership/model/snapshot.ts";
 import { valueAtPath } from "../../../../../shared/typed/atPath.ts";
 import { type FieldChange, withLiveValue } from "../../../../checks/fixes/public.ts";
 import { isWithin } from "../../../../io/files/public.ts";

@@ -8,9 +8,9 @@ import { type FieldPath, pathsOverlap } from "../../../../../shared/fieldpath/pa
 import { isCollection, isMap, someString, stringAt, type Value } from "../../../../../shared/fieldpath/value.ts";
 import { applyEdits } from "../../../../../shared/manifest/applyEdits.ts";
 import { toKeyPath } from "../../../../../shared/manifest/keyPaths.ts";
-import { splitDifference } from "../../../../../shared/ownership/fields/valueDifferences.ts";
-import { getUpToDateLiveObject, type Snapshot } from "../../../../../shared/ownership/snapshot.ts";
-import { formatShortFieldPath } from "../../../../../shared/ownership/words.ts";
+import { getUpToDateLiveObject, type Snapshot } from "../../../../../shared/ownership/model/snapshot.ts";
+import { splitDifference } from "../../../../../shared/ownership/prediction/fields/valueDifferences.ts";
+import { formatShortFieldPath } from "../../../../../shared/ownership/wording/words.ts";
 import { deducedType } from "../../../../../shared/schema/deduced.ts";
 import { findExistingPathPrefix, valueAtPath } from "../../../../../shared/typed/atPath.ts";
 import { formatList } from "../../../../../shared/util/text.ts";

@@ -1,7 +1,7 @@
 /** The edits that may leave a field to its owner. The modules of this folder propose them, and `search.ts` tries them by rendering. */
 import type { FieldPath } from "../../../../../shared/fieldpath/pathElement.ts";
 import type { KeyPath } from "../../../../../shared/manifest/setValue.ts";
-import type { Snapshot } from "../../../../../shared/ownership/snapshot.ts";
+import type { Snapshot } from "../../../../../shared/ownership/model/snapshot.ts";
 import type { RenderedUnit } from "../../../../repository/catalog/public.ts";
 import type { ListAddition } from "../../../../repository/deployers/public.ts";
 import type { FieldSource, RenderedObject } from "../../../../repository/render/public.ts";

@@ -1,13 +1,13 @@
 /** "Leave it to its owner" for a field of a rendered unit. The resolutions and the removal of unowned fields both use this. */
 
 import { printPath } from "../../../../../shared/fieldpath/printPath.ts";
-import { isFilledByClusterIfOmitted } from "../../../../../shared/ownership/fields/injectedFields.ts";
-import type { AdvisedCommand } from "../../../../../shared/ownership/finding.ts";
-import { findKnownManager } from "../../../../../shared/ownership/managers.ts";
-import { findContestedField } from "../../../../../shared/ownership/predict.ts";
-import type { Snapshot } from "../../../../../shared/ownership/snapshot.ts";
-import { compareLiveValueWithDefault } from "../../../../../shared/ownership/writes/defaults.ts";
-import { isRequiredField } from "../../../../../shared/ownership/writes/withoutField.ts";
+import { compareLiveValueWithDefault } from "../../../../../shared/ownership/model/defaults.ts";
+import type { AdvisedCommand } from "../../../../../shared/ownership/model/finding.ts";
+import type { Snapshot } from "../../../../../shared/ownership/model/snapshot.ts";
+import { findKnownManager } from "../../../../../shared/ownership/owners/managers.ts";
+import { isFilledByClusterIfOmitted } from "../../../../../shared/ownership/prediction/fields/injectedFields.ts";
+import { findContestedField } from "../../../../../shared/ownership/prediction/predict.ts";
+import { isRequiredField } from "../../../../../shared/ownership/prediction/withoutField.ts";
 import { getOrCompute, memoize } from "../../../../../shared/util/collections.ts";
 import { formatCount } from "../../../../../shared/util/text.ts";
 import {

@@ -4,7 +4,7 @@ import { toJsonPointer } from "../../../../../shared/fieldpath/jsonPointer.ts";
 import { listAt } from "../../../../../shared/fieldpath/value.ts";
 import { findKeyPathAtOffset, removeValueFromYamlText, toKeyPath } from "../../../../../shared/manifest/keyPaths.ts";
 import { parseYamlDocumentAt, setValueInYamlText } from "../../../../../shared/manifest/setValue.ts";
-import { withoutFields } from "../../../../../shared/ownership/predict.ts";
+import { withoutFields } from "../../../../../shared/ownership/prediction/predict.ts";
 import { createRemovalPatch } from "../../../../repository/deployers/public.ts";
 import { findOverlayDocument, toOverlayPatchTarget, writeOverlayPatch } from "../overlayPatch.ts";
 import { type CandidateEdit, editFile, type RenderedField, type TextsByPath } from "./candidate.ts";

@@ -1,0 +1,55 @@
+/** Decides what leaving a field to a controller means for the file. */
+
+import { equalValues } from "../../fieldpath/compare.ts";
+import type { FieldPath } from "../../fieldpath/pathElement.ts";
+import { hasChildren, isMap, listAt, type Value, valueAt } from "../../fieldpath/value.ts";
+import { valueAtPath } from "../../typed/atPath.ts";
+import { findDefaultOfLiveField } from "../model/defaults.ts";
+import { getUpToDateLiveObject, type Snapshot } from "../model/snapshot.ts";
+import { classifyManager, type ManagerEntry, type RoleContext } from "../owners/roles.ts";
+import { isEditedByUser } from "../prediction/history/mergeBase.ts";
+import { withoutFields } from "../prediction/predict.ts";
+import { isRequiredField } from "../prediction/withoutField.ts";
+import { listCreationProblems } from "../refusals/validation/creation.ts";
+import { isValidEdit } from "../refusals/validation/invalidFields.ts";
+
+/** Whether there are managers, and each is known to be a controller. */
+export function areControllers(context: RoleContext, managers: readonly ManagerEntry[]): boolean {
+  return (
+    managers.length > 0 &&
+    managers.map((owner) => classifyManager(context, owner)).every(({ role, isGuess }) => role === "controller" && !isGuess)
+  );
+}
+
+export function includesAutoscaler(context: RoleContext, managers: readonly ManagerEntry[]): boolean {
+  return managers.some((owner) => classifyManager(context, owner).kind === "autoscaler");
+}
+
+/** Whether a new cluster would lack items of the file's list or map if the file left it to its controller. */
+export function hasItemsToKeep(snapshot: Snapshot, path: FieldPath): boolean {
+  const { object, live, kind } = snapshot;
+  const [sent, liveValue] = [object.value, getUpToDateLiveObject(live)].map((value) => valueAtPath(value, path, kind.type));
+  return hasChildren(sent) && (!isReplacedMap(sent, liveValue) || isEditedByUser(snapshot, path));
+}
+
+/** Whether the writer of a flat map has overwritten its keys and kept no entry of the file's, as Flagger does with a Service's selector. */
+function isReplacedMap(sent: Value | undefined, live: Value | undefined): boolean {
+  if (!isMap(sent) || !isMap(live) || ![...sent.keys()].some((key) => live.has(key))) return false;
+  return [...sent].every(([key, value]) => !hasChildren(value) && !equalValues(value, live.get(key) ?? null));
+}
+
+/** Whether the object cannot be created without the field, by the rules of its built-in kind or by its CRD. */
+export function isNeededForCreation(snapshot: Snapshot, path: FieldPath): boolean {
+  const { object, kind } = snapshot;
+  if (isRequiredField(object, path)) return true;
+  if (typeof findDefaultOfLiveField(snapshot, path) === "object") return false;
+  const withoutField = { ...snapshot, object: { ...object, value: withoutFields(object.value, [path], kind.type) } };
+  // Simulating the creation costs as much as the rest of a keystroke's check, so it is left to an edit that is invalid as written.
+  if (isValidEdit(snapshot, withoutField.object.value)) return false;
+  const problems = listCreationProblems(withoutField);
+  return problems.length > 0 && problems.some((problem) => !listCreationProblems(snapshot).includes(problem));
+}
+
+export function findControllerReference(object: Value | undefined): Value | undefined {
+  return listAt(object, "metadata", "ownerReferences").find((reference) => valueAt(reference, "controller") === true);
+}

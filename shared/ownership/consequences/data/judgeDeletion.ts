@@ -1,0 +1,130 @@
+/** Decides whether deleting an object, or deleting and creating it again, loses stored data. Nothing else keeps a list of such kinds. */
+
+import { asMap, isMap, listAt, stringAt, type Value, valueAt, withEntry } from "../../../fieldpath/value.ts";
+import type { ObjectKey } from "../../../manifest/model.ts";
+import { readObjectKey } from "../../../manifest/objectKey.ts";
+import { getOwnProperty, isBuiltInKind } from "../../../schema/bundled.ts";
+import { getApiGroup } from "../../../schema/kindNames.ts";
+import type { SchemaType } from "../../../schema/model.ts";
+import { getFieldType, resolveSchemaType } from "../../../schema/resolve.ts";
+import { formatList, pluralize } from "../../../util/text.ts";
+import type { DataEvidence, DataFate, DeletedClaim } from "../../model/data.ts";
+import { isAuxiliaryKind, nameDataStore } from "./kindNames.ts";
+import { findOperatorModel } from "./operators.ts";
+import { readObjectRetention } from "./retention.ts";
+import { listStorageRequests } from "./storageRequests.ts";
+
+const noData: DataFate = { kind: "none", isCertain: true };
+
+export function judgeDeletion(object: Value, evidence: DataEvidence = {}): DataFate {
+  const fate = judgeByEvidence(object, evidence);
+  const holdsData = findConfiguredAnswer(readObjectKey(object), evidence);
+  if (holdsData === undefined || holdsData === isDataLoss(fate)) return fate;
+  return holdsData ? { kind: "lost", suffix: " (.field-ownership.yaml says that it holds data)" } : { kind: "exempt" };
+}
+
+export function isDataLoss(fate: DataFate): boolean {
+  return fate.kind === "lost" || fate.kind === "atRisk";
+}
+
+/** Whether the object may be judged to hold data once it is read, so that reading it is worth a request. */
+export function mayHoldData(key: ObjectKey, evidence: DataEvidence = {}): boolean {
+  return findConfiguredAnswer(key, evidence) ?? (builtInModels.has(key.kind) || isCustomKind(key));
+}
+
+/** Stands in for an object that could not be read. It is judged by its kind alone. */
+export function toUnreadObject({ apiVersion, kind }: ObjectKey): Value {
+  return new Map([
+    ["apiVersion", apiVersion],
+    ["kind", kind],
+  ]);
+}
+
+/** Whether a claim that names the object as its owner would change the judgement. */
+export function dependsOnOwnedClaims(object: Value): boolean {
+  const key = readObjectKey(object);
+  const knownFate = findOperatorModel(getApiGroup(key.apiVersion), key.kind)?.(object);
+  return isCustomKind(key) && knownFate?.kind !== "none";
+}
+
+/** A built-in kind of a version that is no longer served is not bundled, but its group has no dot. */
+function isCustomKind(key: ObjectKey): boolean {
+  return !isBuiltInKind(key) && getApiGroup(key.apiVersion).includes(".") && key.kind !== "CustomResourceDefinition";
+}
+
+function findConfiguredAnswer({ apiVersion, kind }: ObjectKey, { dataKinds = {} }: DataEvidence): boolean | undefined {
+  return getOwnProperty(dataKinds, `${kind}.${getApiGroup(apiVersion)}`) ?? getOwnProperty(dataKinds, kind);
+}
+
+function judgeByEvidence(writtenObject: Value, { type, claims = [] }: DataEvidence): DataFate {
+  const key = readObjectKey(writtenObject);
+  if (!isCustomKind(key)) return judgeRetainedVolumes(claims) ?? builtInModels.get(key.kind)?.(writtenObject) ?? noData;
+  // The garbage collector deletes an owned claim, whatever the spec says.
+  if (claims.length > 0 && dependsOnOwnedClaims(writtenObject)) {
+    const names = formatList(claims.map(({ name }) => name));
+    return judgeRetainedVolumes(claims) ?? { kind: "lost", suffix: ` with its ${pluralize(claims.length, "claim", "claims")} ${names}` };
+  }
+  const object = withDefaultSpec(writtenObject, type);
+  return findOperatorModel(getApiGroup(key.apiVersion), key.kind)?.(object) ?? judgeUnknownKind(object);
+}
+
+function judgeRetainedVolumes(claims: readonly DeletedClaim[]): DataFate | undefined {
+  const volumes = claims.flatMap(({ retainedVolume }) => retainedVolume ?? []);
+  if (claims.length === 0 || volumes.length < claims.length) return undefined;
+  const reason = pluralize(volumes.length, `its volume ${volumes[0]} is retained`, `its volumes ${formatList(volumes)} are retained`);
+  return { kind: "retained", reason, isInVolumes: true };
+}
+
+function judgeUnknownKind(object: Value): DataFate {
+  if (isAuxiliaryKind(object)) return noData;
+  const requests = listStorageRequests(object);
+  const store = nameDataStore(object);
+  if (requests.length === 0 && store === undefined) return { kind: "none", isCertain: false };
+  const retentions = requests.length === 0 ? [readObjectRetention(object)] : requests.map(({ retention }) => retention);
+  if (!retentions.every((retention) => retention?.keepsData))
+    return { kind: "atRisk", reason: requests.length === 0 ? `it stands for ${store}` : "it asks for storage" };
+  const isInVolumes = requests.length > 0 && readObjectRetention(object) === undefined;
+  return { kind: "retained", reason: `its data is retained by ${retentions[0]?.setting}`, isInVolumes };
+}
+
+const builtInModels: ReadonlyMap<string, (object: Value) => DataFate> = new Map<string, (object: Value) => DataFate>([
+  ["PersistentVolumeClaim", () => ({ kind: "lost", suffix: " (its data may go too)" })],
+  [
+    "PersistentVolume",
+    (volume) =>
+      stringAt(volume, "spec", "persistentVolumeReclaimPolicy") === "Delete"
+        ? { kind: "lost", suffix: " with its storage" }
+        : { kind: "retained", reason: "its storage is retained", isInVolumes: false },
+  ],
+  ["StatefulSet", (statefulSet) => (deletesClaims(statefulSet, "whenDeleted") ? { kind: "lost", suffix: " with its claims" } : noData)],
+  ["Namespace", () => ({ kind: "lost", suffix: " with all that is in it" })],
+  ["CustomResourceDefinition", () => ({ kind: "lost", suffix: " with all objects of its kind" })],
+]);
+
+export function deletesClaims(statefulSet: Value | undefined, occasion: "whenDeleted" | "whenScaled"): boolean {
+  return (
+    stringAt(statefulSet, "spec", "persistentVolumeClaimRetentionPolicy", occasion) === "Delete" &&
+    listClaimTemplateNames(statefulSet).length > 0
+  );
+}
+
+export function listClaimTemplateNames(statefulSet: Value | undefined): readonly string[] {
+  if (stringAt(statefulSet, "kind") !== "StatefulSet") return [];
+  return listAt(statefulSet, "spec", "volumeClaimTemplates").flatMap((template) => stringAt(template, "metadata", "name") ?? []);
+}
+
+/** A live object has its defaults already, but one from the base of a change may be as it was written. */
+function withDefaultSpec(object: Value, type: SchemaType | undefined): Value {
+  const specType = type && getFieldType(type, "spec");
+  return specType === undefined ? object : withEntry(asMap(object), "spec", withDefaults(asMap(valueAt(object, "spec")), specType));
+}
+
+function withDefaults(value: Value, type: SchemaType): Value {
+  if (!isMap(value)) return value;
+  const fields = new Map(value);
+  for (const [name, field] of resolveSchemaType(type)?.map?.fields ?? []) {
+    const child = value.get(name) ?? field.default;
+    if (child !== undefined) fields.set(name, withDefaults(child, { schema: type.schema, type: field.type }));
+  }
+  return fields;
+}

@@ -1,0 +1,97 @@
+/**
+ * What well-known operators do with data when their object is deleted. A kind is listed only if its spec and name would mislead, or if the
+ * loss is certain. Retention settings need no entry: `retention.ts` reads them for every kind.
+ */
+
+import { stringAt, stringsAt, type Value, valueAt } from "../../../fieldpath/value.ts";
+import type { DataFate } from "../../model/data.ts";
+import { readObjectRetention } from "./retention.ts";
+import { listStorageRequests } from "./storageRequests.ts";
+
+type OperatorModel = (object: Value) => DataFate;
+
+const noData: DataFate = { kind: "none", isCertain: true };
+const lostClaims: DataFate = { kind: "lost", suffix: " with its claims" };
+const retainedClaims: DataFate = { kind: "retained", reason: "its claims are retained", isInVolumes: true };
+
+const holdsNothing: OperatorModel = () => noData;
+
+function deletesUnlessRetained(what: string): OperatorModel {
+  return (object) => {
+    const retention = readObjectRetention(object);
+    if (!retention?.keepsData) return { kind: "lost", suffix: ` with ${what}` };
+    return { kind: "retained", reason: `its data is retained by ${retention.setting}`, isInVolumes: what === "its claims" };
+  };
+}
+
+/** The claims come from a StatefulSet, or are handled like that: they stay unless a setting says otherwise. */
+const retainsClaimsByDefault: OperatorModel = (object) => {
+  const requests = listStorageRequests(object);
+  if (requests.length === 0) return noData;
+  return requests.some(({ retention }) => retention?.keepsData === false) ? lostClaims : retainedClaims;
+};
+
+const deletesClaimsByFinalizer: OperatorModel = (object) =>
+  stringsAt(object, "metadata", "finalizers").some((name) => /delete-[a-z]{1,20}-pvc$/.test(name)) ? lostClaims : retainedClaims;
+
+const deletesBackupByFinalizer: OperatorModel = (object) =>
+  stringsAt(object, "metadata", "finalizers").some((name) => /delete-(?:s3-)?backup$/.test(name))
+    ? { kind: "lost", suffix: " with the stored backup" }
+    : noData;
+
+/** The keys are a kind with its API group, or a group for all its other kinds. */
+const modelsByKind: ReadonlyMap<string, OperatorModel> = new Map<string, OperatorModel>([
+  // CloudNativePG and Crunchy own their claims. Zalando deletes them unless its own configuration says otherwise.
+  ["Cluster.postgresql.cnpg.io", () => lostClaims],
+  [
+    "Database.postgresql.cnpg.io",
+    (object) =>
+      stringAt(object, "spec", "databaseReclaimPolicy") === "delete"
+        ? { kind: "lost", suffix: " with its database" }
+        : { kind: "retained", reason: "its database is retained", isInVolumes: false },
+  ],
+  ["PostgresCluster.postgres-operator.crunchydata.com", () => lostClaims],
+  ["postgresql.acid.zalan.do", () => ({ kind: "atRisk", reason: "by default its operator deletes the claims" })],
+
+  ["MariaDB.k8s.mariadb.com", retainsClaimsByDefault],
+  ["Database.k8s.mariadb.com", deletesUnlessRetained("its database")],
+  ["ExternalMariaDB.k8s.mariadb.com", holdsNothing],
+  ["PerconaXtraDBCluster.pxc.percona.com", deletesClaimsByFinalizer],
+  ["PerconaServerMongoDB.psmdb.percona.com", deletesClaimsByFinalizer],
+  ["PerconaXtraDBClusterBackup.pxc.percona.com", deletesBackupByFinalizer],
+  ["PerconaServerMongoDBBackup.psmdb.percona.com", deletesBackupByFinalizer],
+  ["MongoDBCommunity.mongodbcommunity.mongodb.com", () => retainedClaims],
+  ["Dragonfly.dragonflydb.io", retainsClaimsByDefault],
+
+  // These two get claims even if their spec does not mention storage.
+  ["Elasticsearch.elasticsearch.k8s.elastic.co", deletesUnlessRetained("its claims")],
+  [
+    "RabbitmqCluster.rabbitmq.com",
+    (object) => (/^0(?:[A-Z]i?)?$/.test(String(valueAt(object, "spec", "persistence", "storage"))) ? noData : lostClaims),
+  ],
+
+  ["Kafka.kafka.strimzi.io", retainsClaimsByDefault],
+  ["KafkaNodePool.kafka.strimzi.io", retainsClaimsByDefault],
+  ["KafkaTopic.kafka.strimzi.io", deletesUnlessRetained("its messages")],
+  ["monitoring.coreos.com", retainsClaimsByDefault],
+
+  ["CephCluster.ceph.rook.io", () => ({ kind: "atRisk", reason: "it stands for a storage cluster" })],
+  ["CephBlockPool.ceph.rook.io", () => ({ kind: "lost", suffix: " with its pool" })],
+  ["CephFilesystem.ceph.rook.io", deletesUnlessRetained("its pools")],
+  ["CephObjectStore.ceph.rook.io", deletesUnlessRetained("its pools")],
+  ["Volume.longhorn.io", () => ({ kind: "lost", suffix: " with its replicas" })],
+  ["Backup.longhorn.io", () => ({ kind: "atRisk", reason: "it stands for a stored backup" })],
+
+  // VolSync's own claims are caches and copies.
+  ["volsync.backube", holdsNothing],
+  // A source only reads its Bucket. A deployer's object may quote storage in its values, but what it deployed is judged by itself.
+  ["source.toolkit.fluxcd.io", holdsNothing],
+  ["helm.toolkit.fluxcd.io", holdsNothing],
+  ["kustomize.toolkit.fluxcd.io", holdsNothing],
+  ["Application.argoproj.io", holdsNothing],
+  ["ApplicationSet.argoproj.io", holdsNothing],
+]);
+
+export function findOperatorModel(group: string, kind: string): OperatorModel | undefined {
+  return modelsByKind.get(`${kind}.${group}`) ?? modelsByKind.get(group);
+}

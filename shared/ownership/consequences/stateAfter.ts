@@ -1,0 +1,57 @@
+/** The object and its managedFields as the API server stores them after an apply. */
+
+import { predictUpdate } from "../../apply/predictUpdate.ts";
+import type { Value } from "../../fieldpath/value.ts";
+import { withDefaults } from "../model/defaults.ts";
+import { convertMaskedStringData } from "../model/secrets.ts";
+import type { LiveObject, Snapshot } from "../model/snapshot.ts";
+import { getUpdateManager } from "../prediction/clientSideApply.ts";
+import { getEntryFate } from "../prediction/fields/leftovers.ts";
+import { predict } from "../prediction/predict.ts";
+import { getNormalizedSentObject } from "../prediction/sentObject.ts";
+import { predictDriftCorrection } from "./driftCorrection.ts";
+import { predictMigration } from "./migration.ts";
+
+export type ObjectState = Omit<LiveObject, "problems">;
+
+/** The state after the apply, or after a forced one if it conflicts. Undefined if the result is not known. */
+export function predictStateAfter(snapshot: Snapshot): ObjectState | undefined {
+  const stateBefore = "live" in snapshot.live ? snapshot.live.live : undefined;
+  const { verdict, result, predictWithForce } = predict(snapshot);
+  const forcedResult = result === undefined ? predictWithForce?.() : undefined;
+  const state = forcedResult?.verdict === "accepted" ? forcedResult : result;
+  if (state === undefined) {
+    if (verdict === "unchanged") return stateBefore;
+    return snapshot.live.state === "absent"
+      ? { object: convertMaskedStringData(getNormalizedSentObject(snapshot)), managedFields: [] }
+      : undefined;
+  }
+  const mergedObject = convertMaskedStringData(state.object);
+  // The server sets default values again. Add them here too, or the diff would show removals that never happen.
+  const object = stateBefore === undefined ? mergedObject : withDefaults(snapshot, [], mergedObject, stateBefore.object).value;
+  const managedFields = predictOwnersAfterPatch(snapshot, object) ?? state.managedFields;
+  return predictDriftCorrection(snapshot, object) ?? { object, managedFields };
+}
+
+/** The server adds defaults before it records a patch or an update, so their writer owns them. An apply owns only what it sends. */
+function predictOwnersAfterPatch(snapshot: Snapshot, object: Value): ObjectState["managedFields"] | undefined {
+  const { applier, live, kind } = snapshot;
+  if (!applier.decided || applier.with === "server-side" || live.state !== "live") return undefined;
+  const { type, resetFields } = kind;
+  return predictUpdate({ live: live.live, object, type, manager: getUpdateManager(snapshot), subresource: "", resetFields });
+}
+
+/**
+ * Like `predictStateAfter`, with the further requests of the same run: kubectl takes over a client-side entry after its first server-side
+ * apply, and applies again.
+ */
+export function predictSettledState(snapshot: Snapshot): ObjectState | undefined {
+  const entries = snapshot.live.state === "live" ? snapshot.live.live.managedFields : [];
+  const migration = entries.some((entry) => getEntryFate(snapshot, entry) === "migrated") ? predictMigration(snapshot) : undefined;
+  if (migration === undefined || "problem" in migration) return predictStateAfter(snapshot);
+  return { ...migration.after, object: convertMaskedStringData(migration.after.object) };
+}
+
+export function predictSettledObject(snapshot: Snapshot): Value | undefined {
+  return predictSettledState(snapshot)?.object;
+}

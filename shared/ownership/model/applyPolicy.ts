@@ -1,0 +1,209 @@
+/**
+ * How a deployer applies one object, as plain data. The deployers in server/repository/deployers derive it from their own configuration, so prediction,
+ * rules and fixes need not know any tool. The field manager, apply method and force that result are in `Snapshot.applier`.
+ */
+
+import type { ManagerIdentity } from "../../apply/model.ts";
+import type { FieldPath } from "../../fieldpath/pathElement.ts";
+import type { Value } from "../../fieldpath/value.ts";
+import type { ComparisonPolicy } from "./comparison.ts";
+import type { DataFate } from "./data.ts";
+import type { FieldSelector } from "./fieldSelector.ts";
+import type { FindingStatement, Severity } from "./finding.ts";
+
+/** How a deployer (Flux, Argo CD, Helm) applies an object. An absent property means that it behaves as `kubectl apply` does. */
+export interface ApplyPolicy {
+  /** The name shown to users: "Flux", "Argo CD", "Helm". */
+  readonly tool: string;
+  /** Set if a person or a pipeline runs the deployer, and may pass it values that are not in Git. */
+  readonly isCommand?: true;
+  /** Why the deployer is not applying anything at present. */
+  readonly pauseReason?: "suspended" | "no upgrade" | "manual sync" | undefined;
+  /** How the deployer decides that an apply is due; absent if it does not compare. */
+  readonly comparison?: ComparisonPolicy | undefined;
+  readonly ignore?: IgnoredFieldsPolicy | undefined;
+  readonly managerAdoption?: ManagerAdoptionPolicy | undefined;
+  readonly recreation?: ObjectRecreationPolicy | undefined;
+  /** The namespace that the deployer creates if it is missing. */
+  readonly createdNamespace?: string | undefined;
+  /** Patches and updates are sent without strict field validation, so the API server drops unknown fields. */
+  readonly dropsUnknownFields?: boolean;
+  /** Built-in kinds pass through their Go types before they are sent, which adds defaults and empty maps. */
+  readonly roundTripsThroughGoTypes?: boolean;
+  /** The deployer's object is known, and with it all that the deployer adds to the manifest. */
+  readonly hasKnownConfig?: boolean;
+  /** The deployer has no default namespace, so a namespaced object must name one. */
+  readonly requiresNamespace?: boolean;
+  /**
+   * True if the manifest is the whole object, so that fields which only another deployer owns are left over from it. False if the user has
+   * declared that the object is shared.
+   */
+  readonly succeedsOtherDeployers?: boolean;
+  /** After the apply, every field of the manifest that is not ignored is reset to the manifest's value. */
+  readonly correctsDrift?: boolean;
+  /** All labels that the deployer adds to the manifest. If absent, they are inferred from the field manager's name. */
+  readonly trackingLabels?: ReadonlyMap<string, string> | undefined;
+  /** The tracking annotations that the deployer sets on an object that it does not track yet. */
+  readonly initialTrackingAnnotations?: ReadonlyMap<string, string> | undefined;
+  /** The name of the deployer option that makes it replace the object instead of applying it. */
+  readonly replaceOption?: string;
+  /** The field manager of such a replace, if it is not the applier's. */
+  readonly replaceManager?: string;
+  /**
+   * Describes the older deployer versions that would apply this object client-side, as Helm 3 does. Set only if the running version is
+   * unknown.
+   */
+  readonly clientSideVersionsText?: string | undefined;
+  readonly release?: HelmReleaseIdentity | undefined;
+  readonly advice?: DeployerAdviceTexts;
+  /** Consequences of the deployer's options that concern the whole object. By default each is a warning at `kind`. */
+  readonly warnings?: readonly (FindingStatement & { readonly severity?: Severity; readonly path?: FieldPath })[];
+  /** One sentence for each option that affects the apply and is not modelled. Any of them makes the result uncertain. */
+  readonly unmodelled?: readonly string[];
+}
+
+export interface IgnoredFieldsPolicy {
+  readonly rules: readonly IgnoredFieldsRule[];
+  /**
+   * How the live values get into the request.
+   * - `none`: they do not; the rules only hide differences.
+   * - `json-patch`: each replaces the manifest's value, which must exist, after a dry run of the unchanged manifest.
+   * - `merge-patch`: by one merge patch, which carries a list without a merge key as a whole.
+   */
+  readonly liveValuePatchType: "none" | "json-patch" | "merge-patch";
+}
+
+export interface IgnoredFieldsRule {
+  readonly selectors: readonly FieldSelector[];
+  /** The fields of these field managers are ignored too. */
+  readonly managers: readonly string[];
+  /**
+   * The explanation shown to the user: "Argo CD leaves it alone (ignoreDifferences of Application shop)", or why the field is applied
+   * anyway.
+   */
+  readonly because: string;
+}
+
+/** The managedFields entries that the deployer merges into its own before a server-side apply, which then removes what the manifest lacks. */
+export interface ManagerAdoptionPolicy {
+  readonly entries: readonly { readonly manager: string; readonly isPrefix?: true; readonly operation?: ManagerIdentity["operation"] }[];
+  /** If set, the deployer also adopts any Update entry that owns kubectl's last-applied annotation. */
+  readonly includesLastAppliedOwners?: true;
+  /** If set, the deployer adopts the entries even when it applies without force. */
+  readonly adoptsWithoutForce?: true;
+  /** If set, the deployer first dry-runs the manifest with the entries as they are, and stops if the server refuses that. */
+  readonly followsDryRun?: true;
+  /** The explanation shown to the user, such as "Flux removes what kubectl set". */
+  readonly because: string;
+}
+
+/** The deployer deletes the object and creates it again when an immutable field changes. */
+export interface ObjectRecreationPolicy {
+  /** The explanation shown to the user, such as "force: true in Kustomization apps tells Flux to do so". */
+  readonly because: string;
+  /** `invalid`: also for any other change that fails validation. `reinstalled`: once, whatever changes. */
+  readonly when?: "invalid" | "reinstalled";
+  /** True if the deployer recreates the object at every apply, regardless of what changed. */
+  readonly recreatesOnEveryApply?: boolean;
+  /** True if only some versions of the deployer recreate the object; `because` names them. */
+  readonly dependsOnDeployerVersion?: boolean;
+}
+
+/** A change for which the deployer uninstalls the last release instead of upgrading it. */
+export interface ReleaseUninstall {
+  readonly release: { readonly name: string; readonly namespace: string };
+  /** Set if the release moves to another namespace. The uninstall looks there for each object whose manifest names none. */
+  readonly newNamespace?: string | undefined;
+  /** The key path of the changed field in the deployer's object. */
+  readonly keys: readonly string[];
+  /** A clause such as "the release name changes from a to b". */
+  readonly reason: string;
+  readonly advice: string;
+}
+
+export interface HelmReleaseIdentity {
+  readonly name: string;
+  /** The Helm release's namespace; undefined if it comes from the kubeconfig context. */
+  readonly namespace: string | undefined;
+  /** The namespace of the release's Secrets. */
+  readonly storageNamespace: string | undefined;
+  /** Existing objects are adopted without Helm's ownership check. */
+  readonly skipsOwnershipCheck: boolean;
+}
+
+/** Advice texts for findings, phrased in terms of the deployer's own options. */
+export interface DeployerAdviceTexts {
+  /** How to have the object recreated for an immutable change. */
+  readonly recreate?: string | undefined;
+  /** How to leave a field to another manager while the manifest keeps it. */
+  readonly ignoreField?: string;
+  /** How to stop drift correction for a field, which an upgrade still applies. Completes "To leave it to its owner, …". */
+  readonly ignoreDrift?: string | undefined;
+  /** How to keep a value that the chart generates at random. Completes "set it in your values, or …". */
+  readonly keepGeneratedValue?: string;
+  readonly createNamespace?: string;
+  /** The field that gives objects a default namespace. Completes "Add metadata.namespace, or set …". */
+  readonly setNamespace?: string;
+  /** How to skip Helm's ownership check. */
+  readonly takeOwnership?: string;
+  /** The option that switches to server-side apply. */
+  readonly serverSideOption?: string;
+  /** The command that renders with the cluster's inputs and applies nothing. Completes "Compare with …". */
+  readonly dryRunCommand?: string;
+  /**
+   * The annotation that makes the deployer create the object but never update it. It is suggested in place of a configured merge option,
+   * which cannot protect atomic lists.
+   */
+  readonly createOnlyAnnotation?:
+    | { readonly insteadOf: string; readonly label: string; readonly key: string; readonly value: string }
+    | undefined;
+}
+
+/** Whether a deployer prunes a live object that is no longer in its manifests, and how to prevent that. */
+export interface PrunePolicy {
+  readonly tool: string;
+  /** The display name of the apply unit that deployed the object, such as "Kustomization apps". */
+  readonly unit: string;
+  /** Why the deployer does not prune the object; undefined if it does. */
+  readonly notPrunedReason: string | undefined;
+  /** The annotation that protects an object from pruning, as `key: value`. */
+  readonly keepAnnotation: string;
+  /** Set if `keepAnnotation` can be added to the live object by hand, because the deployer does not remove it. */
+  readonly keepsManualAnnotation?: true | undefined;
+  /** The edit that keeps the object, once the deployer has applied it. Absent if no edit of a manifest does. */
+  readonly protection?: Protection | undefined;
+  /** Why the object is deleted, if the reason is not its absence from the apply unit's files. */
+  readonly cause?: string;
+  /** Set if the deletion depends on a race, or on something unread: a sentence that says which. */
+  readonly race?: string;
+  /** The kind of unit whose earlier apply of the object keeps it from being pruned, such as "Kustomization". */
+  readonly sparedBy?: string;
+  /** Advice on preventing the deletion if no annotation can prevent it. */
+  readonly preventPruneAdvice?: string;
+  /** Where the object comes from, if it did not just leave the files: "left over from release shop". */
+  readonly origin?: string;
+  /** Set if it does harm that the object stays: the harm, and its cure. */
+  readonly leftover?: { readonly consequence: string; readonly advice: string; readonly severity?: Severity } | undefined;
+}
+
+/** `target`: the manifest to edit is the object's own, or that of the object whose deletion takes it along. */
+export interface Protection {
+  readonly target: "object" | "owner";
+  /** What the edit does, to follow "Undo, and first": "suspend the HelmRelease". */
+  readonly action: string;
+  /** A field with `options` holds a comma-separated list, to which they are added. */
+  readonly fields: readonly ({ readonly keys: readonly string[] } & (
+    | { readonly value: Value }
+    | { readonly options: readonly string[] }
+  ))[];
+}
+
+export interface PrunedObject extends PrunePolicy {
+  readonly live: Value;
+  /** Set if more evidence than `live` was at hand. */
+  readonly dataFate?: DataFate | undefined;
+  /** Whether the deployer's next run keeps the object once it has `keepAnnotation`. Evaluated only with `keepsManualAnnotation`. */
+  readonly isKeptIfAnnotated?: boolean;
+  /** Whether deleting the object also deletes the objects that it deployed. */
+  readonly cascades?: boolean;
+}

@@ -1,0 +1,37 @@
+/** What a printed or copied command does to the cluster, as plain data. `server/checks/rules/commands` simulates it before it is offered. */
+import type { Value } from "../../fieldpath/value.ts";
+
+export type CommandEffect = LiveObjectEffect | UnitEffect;
+
+/** A write to the live object of the finding's manifest. A patch is the very one that the command sends. */
+export type LiveObjectEffect =
+  | { readonly kind: "jsonPatch"; readonly operations: readonly Value[] }
+  | { readonly kind: "mergePatch"; readonly patch: Value; readonly subresource?: "status" }
+  /** `orphans`: the objects that it owns stay. */
+  | { readonly kind: "delete"; readonly orphans: boolean };
+
+/** A write to something that has no manifest in the apply, and therefore no snapshot. */
+export type UnitEffect =
+  /** Deletes an object that the files no longer have. */
+  | { readonly kind: "deleteRemovedObject"; readonly live: Value }
+  /** Annotates an object that the files no longer have. The deployer's pruning has been evaluated again with the annotated object. */
+  | { readonly kind: "keepRemovedObject"; readonly isKeptByNextRun: boolean }
+  /** A forced server-side apply of these CRDs. */
+  | { readonly kind: "applyCrds"; readonly crds: readonly AppliedCrd[] }
+  | { readonly kind: "rollBackRelease"; readonly objects: readonly RolledBackObject[] }
+  /** Renames API versions in Helm's stored release, and writes no object. */
+  | { readonly kind: "rewriteStoredRelease" };
+
+export interface AppliedCrd {
+  readonly manifest: Value;
+  readonly live: Value | "absent" | "unread";
+}
+
+/** A live object of a Helm release that is rolled back. */
+export interface RolledBackObject {
+  readonly live: Value;
+  /** The object in the revision that the rollback restores. */
+  readonly target: Value | "absent" | "unread";
+  /** The object in the upgrade that follows; undefined if the chart no longer renders it. */
+  readonly next: Value | undefined;
+}

@@ -1,0 +1,58 @@
+/** How a deployer decides whether a live object matches its manifest, and what that comparison finds. */
+import type { FieldPath } from "../../fieldpath/pathElement.ts";
+import type { Value } from "../../fieldpath/value.ts";
+import type { FieldSelector } from "./fieldSelector.ts";
+
+export interface ComparisonPolicy {
+  /**
+   * How the deployer computes the object that it expects.
+   * - `three-way`: patches the live object as a client-side apply would.
+   * - `structured-merge`: merges as a server-side apply would, but in the client, which knows only the defaults of built-in kinds.
+   * - `dry-run`: asks the API server.
+   */
+  readonly method: "three-way" | "structured-merge" | "dry-run";
+  /** The field manager of the merge or dry run. */
+  readonly manager: string;
+  /** What a lasting difference means, as a clause: "Application shop will stay OutOfSync". */
+  readonly consequence: string;
+  /** The fields that are removed from both sides, in this order. */
+  readonly ignoredFields: readonly FieldSelector[];
+  /** A changed value does not count if one of these field managers owns it. */
+  readonly ignoredManagers: readonly string[];
+  /** The fields of a custom resource that are compared as a built-in type, which is named as in the OpenAPI documents. */
+  readonly typedFields?: readonly { readonly keys: readonly string[]; readonly typeName: string }[];
+  /** Why fields may be ignored beyond those listed here. */
+  readonly unmodelled?: string | undefined;
+  /** Set if the deployer's cluster-wide ignore rules were read. */
+  readonly hasAllIgnoreRules?: boolean;
+  /** The fields of the manifest that the deployer itself later removes from the stored object. */
+  readonly discardedFields?: readonly FieldSelector[];
+  /** Set if the result decides whether an apply starts. Otherwise it only finds drift afterwards. */
+  readonly decidesApply?: true;
+  /** Set if an apply leaves out the objects that compare as equal. */
+  readonly skipsEqualObjects?: boolean;
+  /** What the deployer last reported for the object, if it compared with the same options. */
+  readonly reportedState?: "same" | "differs" | undefined;
+  /** Set if the deployer's last apply corrected the object by itself. Whoever has changed it since has done so twice. */
+  readonly wasJustCorrected?: boolean;
+  /** Set if the object still differed from the very manifest that the last apply sent. `images` are those that it sent, if reported. */
+  readonly unsettledApply?: { readonly images: readonly string[] } | undefined;
+  /** How to make the comparison include what admission changes, as a clause. */
+  readonly admissionAdvice?: string;
+  /** The option that switches to the method `dry-run`, by its name: "server-side diff". */
+  readonly dryRunOption?: string;
+}
+
+export type DeployerComparison =
+  | { readonly state: "same" }
+  /** A missing object has one difference, at the empty path. */
+  | { readonly state: "differs"; readonly differences: readonly FieldDifference[] }
+  /** `fails`: the deployer cannot compare the object, and reports an error. */
+  | { readonly state: "fails" | "unknown"; readonly reason: string };
+
+/** A field in which the live object is not what the deployer expects. A side that lacks the field is undefined. */
+export interface FieldDifference {
+  readonly path: FieldPath;
+  readonly live: Value | undefined;
+  readonly expected: Value | undefined;
+}

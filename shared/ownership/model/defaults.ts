@@ -1,0 +1,350 @@
+/**
+ * The API server's default values, which the OpenAPI documents mostly lack. The table for built-in types was recorded from a real server
+ * (test/cluster/tables); a custom resource's defaults come from its schema.
+ * Invariant: "none" or a value is returned only if it was observed or declared. Everything else is "unknown".
+ */
+
+import { equalValues } from "../../fieldpath/compare.ts";
+import { printJson } from "../../fieldpath/json.ts";
+import type { FieldPath } from "../../fieldpath/pathElement.ts";
+import {
+  fromPlainJson,
+  isList,
+  isMap,
+  stringAt,
+  type Value,
+  type ValueList,
+  type ValueMap,
+  valueAt,
+  withEntry,
+} from "../../fieldpath/value.ts";
+import { getOwnProperty, isBuiltInKind } from "../../schema/bundled.ts";
+import data from "../../schema/defaults.json" with { type: "json" };
+import { getGoSerializationRules } from "../../schema/goFields.ts";
+import type { SchemaType } from "../../schema/model.ts";
+import { getFieldType, getListItemType, resolveSchemaType } from "../../schema/resolve.ts";
+import { typeAtPath, valueAtPath } from "../../typed/atPath.ts";
+import { memoize } from "../../util/collections.ts";
+import type { Snapshot } from "./snapshot.ts";
+
+/** The server's default for an absent field; "unknown" if it cannot be predicted. */
+export type FieldDefault =
+  | { readonly value: Value /** The neighbour that it is a copy of. */; readonly from?: string }
+  | "none"
+  | "unknown";
+
+/** The parts of a snapshot needed to look up defaults. */
+export interface DefaultsContext {
+  readonly object: Pick<Snapshot["object"], "apiVersion" | "kind"> & Partial<Pick<Snapshot["object"], "name">>;
+  readonly kind: Pick<Snapshot["kind"], "type" | "schemaSource">;
+}
+
+/**
+ * The default of the field at a path. `siblings`: the parent map after the apply, since some defaults depend on a sibling (imagePullPolicy
+ * on the image's tag, rollingUpdate on the strategy's type).
+ */
+export function findServerDefault(context: DefaultsContext, path: FieldPath, siblings: ValueMap): FieldDefault {
+  const lastElement = path.at(-1);
+  const parentType = typeAtPath(context.kind.type, path.slice(0, -1));
+  if (lastElement === undefined || parentType === undefined || context.kind.schemaSource === "deduced") return "unknown";
+  // List items are never defaulted.
+  if (lastElement.kind !== "field") return "none";
+  if (path.length === 1 && lastElement.name === "status") return "unknown";
+  return findFieldDefault(
+    context,
+    getDefaultsKeyForType(parentType, path.slice(0, -1), context.kind.type),
+    parentType,
+    lastElement.name,
+    siblings,
+  );
+}
+
+/**
+ * Applies defaults recursively, as the server does; `isCertain` is true if none was unknown. A subtree equal to
+ * `live` is already defaulted. An unknown default inside an atomic value is assumed to keep its live value.
+ */
+export function withDefaults(
+  context: DefaultsContext,
+  path: FieldPath,
+  value: Value,
+  live?: Value,
+): { readonly value: Value; readonly isCertain: boolean } {
+  const type = typeAtPath(context.kind.type, path);
+  if (type === undefined || context.kind.schemaSource === "deduced") return { value, isCertain: false };
+  const defaulter = { context, isCertain: true };
+  const defaultedValue = applyDefaults(defaulter, value, type, getDefaultsKeyForType(type, path, context.kind.type), live);
+  return { value: defaultedValue, isCertain: defaulter.isCertain };
+}
+
+interface DefaultingState {
+  readonly context: DefaultsContext;
+  isCertain: boolean;
+}
+
+function applyDefaults(
+  defaulter: DefaultingState,
+  value: Value,
+  type: SchemaType,
+  defaultsKey: string,
+  live?: Value,
+  isInsideAtomic = false,
+): Value {
+  // A new CRD's schema gets no defaults, and is too large to copy for nothing.
+  if (value === live || (live === undefined && defaultsKey.endsWith(".JSONSchemaProps"))) return value;
+  const atom = resolveSchemaType(type);
+  const isAtomic = isInsideAtomic || (isList(value) ? atom?.list : atom?.map)?.relationship === "atomic";
+  if (isList(value)) {
+    const itemType = getListItemType(type);
+    const liveItems = isList(live) ? live : [];
+    const items =
+      itemType === undefined
+        ? value
+        : value.map((item, i) => applyDefaults(defaulter, item, itemType, itemType.type.named ?? "", liveItems[i], isAtomic));
+    return items.length === liveItems.length && items.every((item, i) => item === liveItems[i]) ? liveItems : items;
+  }
+  if (!isMap(value)) return live !== undefined && equalValues(value, live) ? live : value;
+  const liveMap: ValueMap | undefined = isMap(live) ? live : undefined;
+  const defaultedMap = new Map(value);
+  for (const [key, child] of value) {
+    const childType = getFieldType(type, key);
+    if (childType === undefined) continue;
+    const childDefaultsKey = child === null ? "" : (childType.type.named ?? `${defaultsKey}.${key}`);
+    defaultedMap.set(key, applyDefaults(defaulter, child, childType, childDefaultsKey, liveMap?.get(key), isAtomic));
+  }
+  const tolerations = defaultedMap.get("tolerations");
+  if (defaulter.context.object.kind === "Pod" && defaultsKey === podSpecTypeName && isList(tolerations)) {
+    defaultedMap.set("tolerations", addDefaultTolerations(defaulter.context, tolerations, liveMap?.get("tolerations")));
+  }
+  if (liveMap !== undefined && isShallowEqual(defaultedMap, liveMap)) return liveMap;
+  for (const key of listDefaultableFields(defaulter.context, defaultsKey, type)) {
+    // Go cannot tell an empty string from an absent one unless the field is a pointer.
+    const isZero =
+      value.get(key) === "" &&
+      isBuiltInKind(defaulter.context.object) &&
+      getGoSerializationRules(type.type).zeroValuesByField.get(key) === "";
+    if (value.has(key) && !isZero) continue;
+    const fieldDefault = findFieldDefault(defaulter.context, defaultsKey, type, key, value);
+    const liveChild = liveMap?.get(key);
+    if (fieldDefault === "unknown") defaulter.isCertain = false;
+    const knownValue = typeof fieldDefault === "string" ? undefined : withoutGatedDefault(defaultsKey, key, fieldDefault.value, liveMap);
+    const defaultValue = fieldDefault === "unknown" && isAtomic ? liveChild : knownValue;
+    if (defaultValue !== undefined)
+      defaultedMap.set(key, liveChild !== undefined && equalValues(defaultValue, liveChild) ? liveChild : defaultValue);
+  }
+  if (isBuiltInKind(defaulter.context.object))
+    for (const [key, zeroValue] of getGoSerializationRules(type.type).zeroValuesByField)
+      if (!defaultedMap.has(key)) defaultedMap.set(key, zeroValue);
+  return liveMap !== undefined && isShallowEqual(defaultedMap, liveMap) ? liveMap : defaultedMap;
+}
+
+/** The path from each type to a StatefulSet's `maxUnavailable`, which has a default only where its feature gate is on. */
+const gatedDefaultPaths: Readonly<Record<string, readonly string[]>> = {
+  "io.k8s.api.apps.v1.StatefulSetSpec": ["updateStrategy", "rollingUpdate", "maxUnavailable"],
+  "io.k8s.api.apps.v1.StatefulSetUpdateStrategy": ["rollingUpdate", "maxUnavailable"],
+  "io.k8s.api.apps.v1.RollingUpdateStatefulSetStrategy": ["maxUnavailable"],
+};
+
+/** Drops the gated part of a default if the live object lacks it, which shows that this server does not set it. */
+function withoutGatedDefault(defaultsKey: string, key: string, value: Value, liveMap: ValueMap | undefined): Value | undefined {
+  const path = getOwnProperty(gatedDefaultPaths, defaultsKey);
+  if (path?.[0] !== key || !isMap(valueAt(liveMap, ...path.slice(0, -1))) || valueAt(liveMap, ...path) !== undefined) return value;
+  const omit = (parent: Value, [name, ...rest]: readonly string[]): Value | undefined => {
+    if (name === undefined || !isMap(parent)) return undefined;
+    return withEntry(parent, name, omit(parent.get(name) ?? null, rest));
+  };
+  return omit(value, path.slice(1));
+}
+
+const podSpecTypeName = "io.k8s.api.core.v1.PodSpec";
+
+/** Adds the default tolerations that a Pod lacks. Counterpart in Go: the admission plugin DefaultTolerationSeconds. */
+function addDefaultTolerations(context: DefaultsContext, podTolerations: ValueList, liveTolerations: Value | undefined): Value {
+  const entry = getKindSpecificDefaults(context, podSpecTypeName).tolerations;
+  const defaultTolerations = entry !== undefined && entry !== "unknown" && "is" in entry ? fromPlainJson(entry.is) : [];
+  if (!isList(defaultTolerations)) return podTolerations;
+  const tolerates = (key: Value | undefined): boolean =>
+    podTolerations.some(
+      (toleration) =>
+        [undefined, key].includes(valueAt(toleration, "key")) && [undefined, "NoExecute"].includes(valueAt(toleration, "effect") as string),
+    );
+  const allTolerations = [...podTolerations, ...defaultTolerations.filter((toleration) => !tolerates(valueAt(toleration, "key")))];
+  return liveTolerations !== undefined && equalValues(allTolerations, liveTolerations) ? liveTolerations : allTolerations;
+}
+
+/** Shallow equality of two maps. */
+function isShallowEqual(map: ValueMap, other: ValueMap): boolean {
+  if (map.size !== other.size) return false;
+  for (const [key, value] of map) if (value !== other.get(key)) return false;
+  return true;
+}
+
+/** The fields that may get a default in a map of this type. */
+function listDefaultableFields(context: DefaultsContext, defaultsKey: string, type: SchemaType): Iterable<string> {
+  if (isBuiltInKind(context.object)) {
+    const crdDefaults = getOwnProperty(crdDefaultsByType, defaultsKey);
+    if (crdDefaults !== undefined) return Object.keys(crdDefaults);
+    const [typeFieldNames, kindFieldNames] = [
+      listFieldsWithDefaultRule(getOwnProperty(recordedServerDefaults.types, defaultsKey) ?? noDefaultRules),
+      listFieldsWithDefaultRule(getKindSpecificDefaults(context, defaultsKey)),
+    ];
+    return kindFieldNames.length === 0 ? typeFieldNames : new Set([...typeFieldNames, ...kindFieldNames]);
+  }
+  return [...(resolveSchemaType(type)?.map?.fields.values() ?? [])]
+    .filter((field) => field.default !== undefined)
+    .map((field) => field.name);
+}
+
+const listFieldsWithDefaultRule = memoize((entries: DefaultRulesByField): readonly string[] => Object.keys(entries));
+const noDefaultRules: DefaultRulesByField = {};
+
+function findFieldDefault(
+  context: DefaultsContext,
+  defaultsKey: string,
+  parentType: SchemaType,
+  key: string,
+  siblings: ValueMap,
+): FieldDefault {
+  if (!isBuiltInKind(context.object)) return findCrdSchemaDefault(context, parentType, key);
+  const label = context.object.kind === "Namespace" ? findNamespaceNameLabel(context, defaultsKey, key) : undefined;
+  if (label !== undefined) return { value: label };
+  const entry =
+    getOwnProperty(getKindSpecificDefaults(context, defaultsKey), key) ??
+    getOwnProperty(getOwnProperty(recordedServerDefaults.types, defaultsKey) ?? {}, key);
+  if (entry !== undefined) return evaluateDefaultRule(entry, siblings);
+  if (getOwnProperty(recordedServerDefaults.types, defaultsKey) !== undefined) return "none";
+  const getCrdDefault = getOwnProperty(getOwnProperty(crdDefaultsByType, defaultsKey) ?? {}, key);
+  if (getCrdDefault !== undefined) return { value: getCrdDefault(stringAt(siblings, "kind") ?? "") };
+  if (defaultsKey.endsWith(".CustomResourceDefinitionNames")) return "none";
+  // A free-form map has no defaults beyond the table's. For a struct that is not in the table, they are unknown.
+  return resolveSchemaType(parentType)?.map?.fields.size === 0 ? "none" : "unknown";
+}
+
+const crdTypePrefix = "io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.CustomResourceDefinition";
+
+/** The recorded table lacks the types of a CRD. Counterpart in Go: `SetDefaults_CustomResourceDefinitionSpec`. */
+const crdDefaultsByType: Readonly<Record<string, Readonly<Record<string, (kind: string) => Value>>>> = {
+  [`${crdTypePrefix}Names`]: { singular: (kind) => kind.toLowerCase(), listKind: (kind) => `${kind}List` },
+  [`${crdTypePrefix}Spec`]: { conversion: () => new Map([["strategy", "None"]]) },
+};
+
+/** The default for a Namespace's labels: the server sets `kubernetes.io/metadata.name` to the Namespace's name. */
+function findNamespaceNameLabel({ object: { name: namespaceName } }: DefaultsContext, defaultsKey: string, key: string): Value | undefined {
+  const label = "kubernetes.io/metadata.name";
+  if (namespaceName === undefined) return undefined;
+  if (defaultsKey.endsWith(".ObjectMeta")) return key === "labels" ? new Map([[label, namespaceName]]) : undefined;
+  return defaultsKey.endsWith(".ObjectMeta.labels") && key === label ? namespaceName : undefined;
+}
+
+/** A custom resource's defaults come from its CRD. */
+function findCrdSchemaDefault(context: DefaultsContext, parentType: SchemaType, key: string): FieldDefault {
+  const declaredField = resolveSchemaType(parentType)?.map?.fields.get(key);
+  if (declaredField?.default === undefined || declaredField.default === null) return "none";
+  return {
+    value: applyDefaults({ context, isCertain: true }, declaredField.default, { schema: parentType.schema, type: declaredField.type }, ""),
+  };
+}
+
+function evaluateDefaultRule(rule: DefaultRule, siblings: ValueMap): FieldDefault {
+  if (rule === "unknown") return "unknown";
+  if ("is" in rule) return { value: fromPlainJson(rule.is) };
+  if ("as" in rule) {
+    const siblingValue = siblings.get(rule.as);
+    return siblingValue === undefined ? "none" : { value: siblingValue, from: rule.as };
+  }
+  if (!("by" in rule)) return "none";
+  const sibling = siblings.get(rule.by);
+  const matchingCase =
+    getOwnProperty(rule.cases, classifySiblingField(rule.by, sibling)) ??
+    (sibling === undefined ? undefined : getOwnProperty(rule.cases, "present"));
+  return matchingCase === undefined ? "unknown" : evaluateDefaultRule(matchingCase, siblings);
+}
+
+/** The aspect of a sibling field that a default can depend on: its presence, its value or its image tag. */
+export function classifySiblingField(name: string, value: Value | undefined): string {
+  if (value === undefined || (isList(value) && value.length === 0)) return "absent";
+  if (isList(value) || isMap(value)) return "present";
+  if ((name === "image" || name === "reference") && typeof value === "string") return isLatestImage(value) ? "latest" : "pinned";
+  return `=${printJson(value)}`;
+}
+
+/** Whether an image is tagged `latest`, or has neither tag nor digest. */
+function isLatestImage(image: string): boolean {
+  const [name = "", digest] = image.split("@");
+  const [, tag] = name.slice(name.lastIndexOf("/") + 1).split(":");
+  return tag === "latest" || (tag === undefined && digest === undefined);
+}
+
+/** The type's key in the defaults table: its name or, for an anonymous type, the parent struct's name plus the field. */
+function getDefaultsKeyForType(type: SchemaType, path: FieldPath, root: SchemaType): string {
+  if (type.type.named !== undefined) return type.type.named;
+  const lastElement = path.at(-1);
+  const parentType = typeAtPath(root, path.slice(0, -1));
+  return lastElement?.kind === "field" && parentType?.type.named !== undefined ? `${parentType.type.named}.${lastElement.name}` : "";
+}
+
+function getKindSpecificDefaults({ object }: DefaultsContext, defaultsKey: string): DefaultRulesByField {
+  return getOwnProperty(getKindSpecificDefaultsByType(object), defaultsKey) ?? noDefaultRules;
+}
+
+const getKindSpecificDefaultsByType = memoize(
+  (object: DefaultsContext["object"]) => getOwnProperty(recordedServerDefaults.kinds, `${object.apiVersion} ${object.kind}`) ?? {},
+);
+
+/**
+ * A rule of the defaults table. `is` gives a constant, `as` names a sibling field to copy, and `by` names a sibling whose classification
+ * selects one of `cases`. An empty object means no default.
+ */
+export type DefaultRule =
+  | "unknown"
+  | { readonly is: unknown }
+  | { readonly as: string }
+  | { readonly by: string; readonly cases: Readonly<Record<string, DefaultRule>> }
+  | Readonly<Record<string, never>>;
+type DefaultRulesByField = Readonly<Record<string, DefaultRule>>;
+
+/** Defaults by type, with overrides by kind. If a type is listed, its unlisted fields have no default. */
+export interface RecordedServerDefaults {
+  readonly version: string;
+  readonly types: Readonly<Record<string, DefaultRulesByField>>;
+  readonly kinds: Readonly<Record<string, Readonly<Record<string, DefaultRulesByField>>>>;
+}
+
+const recordedServerDefaults = data as unknown as RecordedServerDefaults;
+
+/** The default that a live field would get if it were unset, given its current siblings. */
+export function findDefaultOfLiveField(snapshot: Snapshot, path: FieldPath): FieldDefault {
+  const siblings = getLiveSiblings(snapshot, path);
+  return siblings === undefined ? "unknown" : findServerDefault(snapshot, path, siblings);
+}
+
+/** Compares the live value with the server's default; "unknown" if the default cannot be predicted. */
+export function compareLiveValueWithDefault(snapshot: Snapshot, path: FieldPath): "default" | "other" | "unknown" {
+  const { live, kind } = snapshot;
+  if (live.state !== "live") return "unknown";
+  const value = valueAtPath(live.live.object, path, kind.type);
+  const siblings = getLiveSiblings(snapshot, path);
+  if (siblings === undefined || value === undefined) return "other";
+  // A Job gets its default of completions only if parallelism is unset, which then gets its own default in the same write.
+  const sentSiblings = siblings.get("parallelism") === 1 ? new Map([...siblings].filter(([key]) => key !== "parallelism")) : siblings;
+  const liveDefault = findServerDefault(snapshot, path, sentSiblings);
+  if (liveDefault === "unknown") return "unknown";
+  return liveDefault !== "none" && equalValues(liveDefault.value, value) ? "default" : "other";
+}
+
+/**
+ * Whether a leaf of a managedFields entry was sent as an empty map or list. A granular map or list that is a leaf must have been, because
+ * otherwise the entry would own its children too.
+ */
+export function wasSentEmpty({ live, kind }: Snapshot, path: FieldPath): boolean {
+  const value = live.state === "live" ? valueAtPath(live.live.object, path, kind.type) : undefined;
+  const type = typeAtPath(kind.type, path);
+  const atom = type && resolveSchemaType(type);
+  if (isList(value)) return atom?.list?.relationship === "associative";
+  return isMap(value) && (value.size === 0 || (atom?.map !== undefined && atom.map.relationship !== "atomic"));
+}
+
+function getLiveSiblings({ live, kind }: Snapshot, path: FieldPath): ValueMap | undefined {
+  if (live.state !== "live") return undefined;
+  const siblings = valueAtPath(live.live.object, path.slice(0, -1), kind.type);
+  return isMap(siblings) ? siblings : undefined;
+}

@@ -1,0 +1,219 @@
+import type { ManagedFieldsEntry, PredictionCertainty } from "../../apply/model.ts";
+import type { FieldPath } from "../../fieldpath/pathElement.ts";
+import type { ContestedField } from "../../intents.ts";
+import type { ObjectKey, Range } from "../../manifest/model.ts";
+import type { CommandEffect } from "./commandEffect.ts";
+
+export type Severity = "error" | "warning" | "information" | "hint";
+
+/** The start of a finding's message for each verdict. `apply` is "Apply" or "Apply of overlays/prod". */
+const messagePrefixesByVerdict = {
+  fails: (apply: string) => `${apply} will fail: `,
+  failsServerSide: (apply: string) => `${apply} will fail with --server-side: `,
+  failsEvenForced: (apply: string) => `${apply} will fail, forced or not: `,
+  /** With this verdict, the statement's `detail` starts with the condition: "without --server-side: …". */
+  failsIf: (apply: string) => `${apply} will fail `,
+  mayFail: (apply: string) => `${apply} may fail, forced or not: `,
+  /** `possiblyFails` and `possiblyChanges` replace `fails` and `changes` for a field that depends on an unknown input. */
+  possiblyFails: (apply: string) => `${apply} may fail: `,
+  possiblyChanges: (apply: string) => `${apply} may `,
+  /** The server accepts the object, and it still does not run: "no pod will start: …". */
+  succeedsBut: (apply: string) => `${apply} succeeds, but `,
+  failsLater: "A later apply will fail: ",
+  /** With the verdicts `changes`, `keeps` and `changesRepeatedly`, the statement's `detail` starts with a verb: "delete data.level: …". */
+  changes: (apply: string) => `${apply} will `,
+  losesData: (apply: string) => `Data loss: ${apply} will `,
+  mayLoseData: (apply: string) => `Data loss: ${apply} may `,
+  keeps: (apply: string) => `${apply} won't `,
+  changesRepeatedly: "Each apply will ",
+  reverted: (apply: string) => `${apply} won't last: `,
+  /** With this verdict, the statement's `detail` starts with the unit: "Application shop will stay OutOfSync: …". */
+  unsettled: () => "",
+  ignores: "Apply ignores ",
+  notChecked: "Not checked: ",
+  /** With this verdict there is no prefix, so the statement's `detail` is a whole sentence. */
+  note: "",
+} as const;
+
+export type FindingVerdict = keyof typeof messagePrefixesByVerdict;
+
+export interface ObjectName {
+  readonly kind: string;
+  readonly namespace: string | undefined;
+  readonly name: string;
+}
+
+/** The parts of a finding's message. Code reads these; it never parses the message. */
+export interface FindingStatement {
+  readonly verdict: FindingVerdict;
+  /** The message text that follows the verdict's prefix: "the autoscaler sets replicas (live 5, file 3)". */
+  readonly detail: string;
+  /**
+   * What the user should do, in terms of their deploy tool: one sentence without a final period. Every error and warning has advice.
+   */
+  readonly advice?: string | undefined;
+  /** The command that carries out the advice. It is not part of the message: the editor offers to copy it, and `help:` prints it. */
+  readonly command?: AdvisedCommand | undefined;
+  /** The apply, or the obvious way to make it succeed, destroys stored data. The verdict `losesData` implies this. */
+  readonly dataLoss?: boolean | undefined;
+  /**
+   * The objects that the apply destroys, where those may not be the finding's own: a renamed object is reported at its successor, and a
+   * reinstall at its HelmRelease. A loss of data lists only those that hold data.
+   */
+  readonly lostObjects?: readonly ObjectName[] | undefined;
+  /** What forcing this conflict would destroy. While it is set, no finding of the same apply advises force. */
+  readonly forceDamage?: string | undefined;
+  /** Set if the advice is to force the apply: its wording while force would do damage. */
+  readonly adviceWithoutForce?: string | undefined;
+  /** Set if the advice depends on `command`: what takes its place if that is withheld as harmful. */
+  readonly adviceWithoutCommand?: string | undefined;
+  /**
+   * The end of the advice that states the result of removing the field, such as " to keep 5". Set only if the advice is to remove the field;
+   * it is kept separately because a patch removes a field in another way.
+   */
+  readonly removalResult?: string | undefined;
+  /** Set if the advice is printed from the finding's resolutions, so that a later stage may print it again from what it knows of them. */
+  readonly isFromResolutions?: true | undefined;
+  /** Set for a finding about another manager's field. Its offers are not simulated yet. */
+  readonly contested?: ContestedField | undefined;
+  /** The managers whose role is unknown or only guessed, where that may be why nothing is recommended. */
+  readonly unknownManagers?: readonly string[] | undefined;
+  /** The name of the overlay or Helm release whose apply the finding is about. */
+  readonly unitName?: string;
+  /** The tool's own word for the apply. */
+  readonly operation?: "Apply" | "Install" | "Upgrade" | "Sync" | undefined;
+  /** Set if the deployer does not make this change now, so that the finding is about a later apply. */
+  readonly isDeferred?: true;
+  /** Extra sentences about the source file, appended to the message: "This file also serves staging". */
+  readonly notes?: readonly string[];
+}
+
+export interface AdvisedCommand {
+  /** One shell line, without a trailing newline, so that pasting does not run it. */
+  readonly line: string;
+  /** What the command does, in at most 44 characters that follow "Copy command to": "annotate the live object". */
+  readonly purpose: string;
+  /** What the command does. A finding keeps its command only if the simulation of this effect shows no harm. */
+  readonly effect: CommandEffect;
+  /** Sentences that list all its consequences, which the editor shows before it copies the line. */
+  readonly preview?: readonly string[];
+  /** Sentences about what the user must do before it, such as keeping a former deployer from deleting the object later. */
+  readonly prerequisites?: readonly string[];
+  /** For a retirement, whose patch is too long to read: the `migrate --retire` command that previews it, without its inputs. */
+  readonly previewLine?: string | undefined;
+  /** The line names no context, because the live object was read from a file. */
+  readonly lacksContext?: boolean;
+  /** The file as it is must not be applied before the command has run. */
+  readonly runsFirst?: true;
+  /** Set if the command sends a JSON patch, which can then be written to a file. */
+  readonly patch?: PatchCommand;
+}
+
+/** The prerequisites of several commands, each once. */
+export function listStepsBeforeCommands(commands: readonly AdvisedCommand[]): readonly string[] {
+  return [...new Set(commands.flatMap(({ prerequisites = [] }) => prerequisites))];
+}
+
+/** The parts of a `kubectl patch` command. They hold no live object and no value of a Secret. */
+export interface PatchCommand {
+  readonly object: ObjectName;
+  /** The whole line, apart from `-p` or `--patch-file`. */
+  readonly lineWithoutPatch: string;
+  /** The JSON patch, as text. */
+  readonly body: string;
+  /** The JSON patch that undoes it until the next apply, if there is one. */
+  readonly undoBody?: string | undefined;
+}
+
+export type Advice = Pick<
+  FindingStatement,
+  "advice" | "adviceWithoutForce" | "removalResult" | "command" | "isFromResolutions" | "contested" | "unknownManagers"
+>;
+
+/** The sentence that gives a command where there is no copy action. */
+export function describeAdvisedCommand({ line, purpose, lacksContext }: AdvisedCommand): string {
+  return `To ${purpose}, run \`${line}\`${lacksContext ? " against its cluster" : ""}`;
+}
+
+/** Like `describeAdvisedCommand`, but names the command that previews a retirement in place of its patch. */
+export function describeCommandOrPreview(command: AdvisedCommand): string {
+  const { purpose, previewLine } = command;
+  if (previewLine === undefined) return describeAdvisedCommand(command);
+  return `To ${purpose}, get a preview and the patch from \`${previewLine}\` with the same inputs`;
+}
+
+/** The advice followed by its command. */
+export function composeAdviceWithCommand(
+  { advice, command }: Advice,
+  describeCommand: (command: AdvisedCommand) => string = describeAdvisedCommand,
+): string | undefined {
+  return command === undefined ? advice : [advice ?? [], describeCommand(command)].flat().join(". ");
+}
+
+/** The message followed by its command. */
+export function composeMessageWithCommand({ message, command }: Pick<Finding, "message" | "command">): string {
+  return command === undefined ? message : `${message}. ${describeAdvisedCommand(command)}`;
+}
+
+/** Builds the advice to remove a field, such as "Remove the line to keep 5". */
+export function adviseFieldRemoval(result = "", removalTarget = "the line"): Advice {
+  return { advice: `Remove ${removalTarget}${result}`, removalResult: result };
+}
+
+export function composeFindingMessage({ verdict, detail, advice, unitName, operation, isDeferred, notes = [] }: FindingStatement): string {
+  const subject = isDeferred ? `A later ${(operation ?? "Apply").toLowerCase()}` : operation;
+  return [composeMessagePrefix(verdict, unitName, subject) + detail, ...(advice === undefined ? [] : [advice]), ...notes].join(". ");
+}
+
+/** The message without its advice, for outputs that print the advice separately. */
+export function composeFindingHeadline(statement: FindingStatement): string {
+  return composeFindingMessage({ ...statement, advice: undefined });
+}
+
+/** The headline without the "Apply will fail" prefix, for rows of a list that already has that heading. */
+export function composeShortHeadline({ verdict, detail }: FindingStatement): string {
+  return verdict === "fails" || verdict === "failsServerSide" ? detail : composeMessagePrefix(verdict, undefined) + detail;
+}
+
+function composeMessagePrefix(verdict: FindingVerdict, unitName: string | undefined, operation = "Apply"): string {
+  const prefix = messagePrefixesByVerdict[verdict];
+  if (typeof prefix === "string") return unitName === undefined ? prefix : `${unitName}: ${prefix}`;
+  return prefix(unitName === undefined ? operation : `${operation} of ${unitName}`);
+}
+
+/** Replaces parts of a finding's statement and composes its message again. New advice drops what belongs to the old one. */
+export function rewordFinding<F extends Finding>(finding: F, overrides: Partial<FindingStatement>): F {
+  return {
+    ...finding,
+    ...("advice" in overrides && { command: undefined, adviceWithoutForce: undefined, isFromResolutions: undefined }),
+    ...overrides,
+    message: composeFindingMessage({ ...finding, ...overrides }),
+  };
+}
+
+/** One diagnostic, from the rule to every output. `PlanFinding` and `FileFinding` add where it is shown. */
+export interface Finding extends FindingStatement {
+  readonly code: string;
+  readonly severity: Severity;
+  /** The object that the finding is about. It is set when the finding is located, and never for a finding about a whole unit. */
+  readonly object?: ObjectKey | undefined;
+  readonly path: FieldPath;
+  /** All fields of a finding that covers several. `path` is the first. */
+  readonly fields?: readonly FieldPath[];
+  /** The path within an atomic field that causes the finding. In a rendered object, it may be set by a different source file. */
+  readonly causePath?: FieldPath;
+  /** Which occurrence is meant if the path appears more than once in the text. */
+  readonly ordinal: number;
+  /** The composed statement, including the advice. */
+  readonly message: string;
+  /** The range to underline, as offsets relative to the YAML document. */
+  readonly range: Range;
+  readonly related: readonly { readonly message: string; readonly range: Range }[];
+  readonly managers: readonly Pick<ManagedFieldsEntry, "manager" | "operation" | "apiVersion" | "subresource" | "time">[];
+  readonly certainty: PredictionCertainty;
+}
+
+/** The command that the editor offers to copy by itself. The command of a resolution is a step of its review instead. */
+export function getStandaloneCommand({ command, contested, isFromResolutions }: Finding): AdvisedCommand | undefined {
+  return isFromResolutions && contested !== undefined ? undefined : command;
+}

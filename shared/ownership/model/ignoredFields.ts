@@ -1,0 +1,144 @@
+/** The fields of an existing object for which its deployer sends the live value instead of the manifest's; see `IgnoredFieldsPolicy`. */
+
+import { isListMergedByPatch } from "../../clientside/patching.ts";
+import { isSubsetOf } from "../../fieldpath/compare.ts";
+import { type FieldPath, isAtOrBelow, serializePathElement } from "../../fieldpath/pathElement.ts";
+import { printPath } from "../../fieldpath/printPath.ts";
+import { childAt, type FieldSet, fieldSetFromPaths, hasMember, isEmpty, iteratePaths, leaves } from "../../fieldpath/set.ts";
+import { isList, isMap, type Value, valueAt } from "../../fieldpath/value.ts";
+import type { SchemaType } from "../../schema/model.ts";
+import { listValueChildren, type MapFieldOrListItem, valueAtPath } from "../../typed/atPath.ts";
+import { memoize } from "../../util/collections.ts";
+import type { IgnoredFieldsRule } from "./applyPolicy.ts";
+import type { FieldSelector } from "./fieldSelector.ts";
+import type { Snapshot } from "./snapshot.ts";
+
+interface IgnoredField {
+  readonly path: FieldPath;
+  readonly because: string;
+  /** True if the ignore rule only hides the difference, so that the manifest's value is still applied. */
+  readonly isApplied: boolean;
+}
+
+const listIgnoredFields = memoize((snapshot: Snapshot): readonly IgnoredField[] => {
+  const { applier, policy } = snapshot;
+  if (!applier.decided || policy?.ignore === undefined) return [];
+  const isApplied = policy.ignore.liveValuePatchType === "none";
+  return policy.ignore.rules.flatMap((rule) =>
+    findIgnoreRulePaths(snapshot, rule).map((path) => ({ path, because: rule.because, isApplied })),
+  );
+});
+
+export function listIgnoredPaths(snapshot: Snapshot): readonly FieldPath[] {
+  return listIgnoredFields(snapshot).map(({ path }) => path);
+}
+
+/** The ignored field at or above a path. */
+export function findIgnoredField(snapshot: Snapshot, path: FieldPath): IgnoredField | undefined {
+  return [...listIgnoredFields(snapshot), ...findListsKeptAtLiveValue(snapshot)].find((ignoredField) =>
+    isAtOrBelow(path, ignoredField.path),
+  );
+}
+
+/** The manifest as the deployer sends it, with each ignored field set to its live value. */
+export const withIgnoredFieldsFromLive: (snapshot: Snapshot) => Value = memoize((snapshot) =>
+  withLiveValues(snapshot, [...listIgnoredFields(snapshot), ...findListsKeptAtLiveValue(snapshot)]),
+);
+
+function withLiveValues({ live, kind, object }: Snapshot, fields: readonly IgnoredField[]): Value {
+  const paths = fields.filter(({ isApplied }) => !isApplied).map(({ path }) => path);
+  return live.state === "live" ? copyFieldsFromLive(object.value, live.live.object, fieldSetFromPaths(paths), kind.type) : object.value;
+}
+
+/**
+ * The lists that keep their whole live value, because they contain an ignored field and the deployer's merge patch copies such lists as a
+ * whole.
+ */
+const findListsKeptAtLiveValue = memoize((snapshot: Snapshot): readonly IgnoredField[] => {
+  const { policy, live, kind, object } = snapshot;
+  if (policy?.ignore?.liveValuePatchType !== "merge-patch" || live.state !== "live") return [];
+  const lists = listIgnoredFields(snapshot).flatMap((ignoredField) => {
+    const { path } = ignoredField;
+    const listPathLength = path.findIndex(
+      (element, index) => element.kind !== "field" && !isListMergedByPatch(kind.type, path.slice(0, index)),
+    );
+    if (listPathLength < 0 || valueAtPath(live.live.object, path, kind.type) === undefined) return [];
+    const listPath = path.slice(0, listPathLength);
+    return valueAtPath(object.value, listPath, kind.type) === undefined ? [] : { ...ignoredField, path: listPath };
+  });
+  return [...new Map(lists.map((list) => [printPath(list.path), list])).values()];
+});
+
+/**
+ * Finds the lists that keep their live value although the manifest changes a non-ignored field in them. Those edits never reach the
+ * cluster.
+ */
+export function findListsWithLostEdits(snapshot: Snapshot): readonly { readonly path: FieldPath; readonly hasIgnoredField: boolean }[] {
+  const { live, kind, object } = snapshot;
+  if (live.state !== "live" || findListsKeptAtLiveValue(snapshot).length === 0) return [];
+  const intendedObject = withLiveValues(snapshot, listIgnoredFields(snapshot));
+  const ignoredManifestPaths = listIgnoredPaths(snapshot).filter((path) => valueAtPath(object.value, path, kind.type) !== undefined);
+  return findListsKeptAtLiveValue(snapshot)
+    .filter(
+      ({ path }) =>
+        !isSubsetOf(valueAtPath(intendedObject, path, kind.type) ?? null, valueAtPath(live.live.object, path, kind.type) ?? null),
+    )
+    .map(({ path }) => ({ path, hasIgnoredField: ignoredManifestPaths.some((ignoredPath) => isAtOrBelow(ignoredPath, path)) }));
+}
+
+/** The fields that a rule selects, in the manifest and in the live object. */
+function findIgnoreRulePaths({ object, live, kind }: Snapshot, { selectors, managers }: IgnoredFieldsRule): readonly FieldPath[] {
+  if (live.state !== "live") return [];
+  const selectedPaths = selectors.flatMap((steps) =>
+    [live.live.object, object.value].flatMap((value) => [...selectPaths(value, kind.type, steps)]),
+  );
+  const managerOwnedPaths = live.live.managedFields
+    .filter(({ manager }) => managers.includes(manager))
+    .flatMap(({ fields }) => [...iteratePaths(leaves(fields))])
+    .filter((path) => valueAtPath(object.value, path, kind.type) !== undefined);
+  return [...selectedPaths, ...managerOwnedPaths];
+}
+
+export function* selectPaths(value: Value, type: SchemaType | undefined, steps: FieldSelector): Generator<FieldPath, void, undefined> {
+  const [step, ...remainingSteps] = steps;
+  if (step === undefined) yield [];
+  else if (typeof step === "object" && "where" in step) {
+    if (step.values.some((text) => text === valueAt(value, ...step.where)) !== step.isNegated)
+      yield* selectPaths(value, type, remainingSteps);
+  } else {
+    for (const [index, { element, value: childValue, type: childType }] of listValueChildren(value, type).entries()) {
+      const name = isMap(value) && element.kind === "field" ? element.name : String(index);
+      if (typeof step === "object" || step === name)
+        for (const path of selectPaths(childValue, childType, remainingSteps)) yield [element, ...path];
+    }
+  }
+}
+
+/** Copies the fields in `set` from the live value into `value`. */
+export function copyFieldsFromLive(value: Value, live: Value | undefined, set: FieldSet, type: SchemaType | undefined): Value {
+  if (isEmpty(set) || !(isMap(value) || isList(value))) return value;
+  const liveChildrenByKey = new Map(listValueChildren(live, type).map((part) => [serializePathElement(part.element), part]));
+  const children = listValueChildren(value, type).flatMap((child): MapFieldOrListItem[] => {
+    const liveChild = liveChildrenByKey.get(serializePathElement(child.element));
+    liveChildrenByKey.delete(serializePathElement(child.element));
+    if (hasMember(set, child.element)) return liveChild === undefined ? [] : [liveChild];
+    const childSet = childAt(set, child.element);
+    return [childSet === undefined ? child : { ...child, value: copyFieldsFromLive(child.value, liveChild?.value, childSet, child.type) }];
+  });
+  // Add the keys and items that only the live value has, but do not create a list item just to hold one of its fields.
+  for (const liveChild of liveChildrenByKey.values()) {
+    const childSet = childAt(set, liveChild.element);
+    if (hasMember(set, liveChild.element)) children.push(liveChild);
+    else if (childSet !== undefined && isMap(value) && isMap(liveChild.value)) {
+      const createdMap = copyFieldsFromLive(new Map(), liveChild.value, childSet, liveChild.type);
+      if (isMap(createdMap) && createdMap.size > 0) children.push({ ...liveChild, value: createdMap });
+    }
+  }
+  if (isList(value)) return children.map((part) => part.value);
+  return new Map(children.flatMap((part) => (part.element.kind === "field" ? [[part.element.name, part.value]] : [])));
+}
+
+/** Removes fields. Unlike `removeItems`, it needs no type for them, and a map or list that becomes empty stays. */
+export function removeFieldsAt(value: Value, paths: readonly FieldPath[], type?: SchemaType): Value {
+  return copyFieldsFromLive(value, undefined, fieldSetFromPaths(paths), type);
+}

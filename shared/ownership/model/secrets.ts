@@ -1,0 +1,246 @@
+/**
+ * Masks Secret values before other code sees them. Each value becomes a token that reveals only its length; equal bytes give equal tokens,
+ * so comparisons still work. The API server treats base64 with line breaks as a different string, so its token ends with a line break. This
+ * module also converts `stringData` to `data`, as the server and some deployers do.
+ * Invariant: only a Secret's names and identifying metadata stay readable, however it is nested or mistyped. Anything not known to be
+ * public is masked.
+ */
+import { lastAppliedAnnotation } from "../../apply/lastApplied.ts";
+import { parseJson, printJson } from "../../fieldpath/json.ts";
+import { type FieldPath, field, fieldPath } from "../../fieldpath/pathElement.ts";
+import {
+  childAt,
+  createFieldSet,
+  type FieldSet,
+  fieldSetFromPaths,
+  iteratePaths,
+  recursiveDifference,
+  union,
+} from "../../fieldpath/set.ts";
+import { isList, isMap, mapItems, mapValues, type Value, type ValueMap, valueAt, withEntry } from "../../fieldpath/value.ts";
+import { type MapNode, resolveAlias } from "../../yaml/node.ts";
+import { decodeBase64Bytes } from "../../yaml/resolveScalar.ts";
+
+/** Hashes bytes with a secret key and returns printable text. The key must not outlive the process. */
+export type KeyedHashFunction = (bytes: Uint8Array) => string;
+
+/**
+ * Masks all Secrets in a value, including those in lists, custom resources and last-applied annotations, and those with a mistyped
+ * apiVersion. Returns the same value if it has none. `isSecret`: the source text declares a Secret, even if the parsed value does not.
+ */
+export function maskSecret(value: Value, digest: KeyedHashFunction, isSecret = false): Value {
+  return isMap(value) && (isSecret || isSecretKind(value.get("kind")))
+    ? maskSecretObject(value, digest)
+    : maskNestedSecrets(value, digest, false);
+}
+
+/** Whether any `kind` key, in any spelling, has the value Secret. kubectl uses only the last one, but masking must consider all. */
+export function mentionsSecretKind({ entries }: MapNode): boolean {
+  return entries.some(({ key, value }) => {
+    const [keyNode, valueNode] = [key && resolveAlias(key), resolveAlias(value)];
+    return keyNode?.kind === "scalar" && valueNode.kind === "scalar" && /^kind$/i.test(keyNode.text) && isSecretKind(valueNode.text);
+  });
+}
+
+function isSecretKind(kind: Value | undefined): boolean {
+  return typeof kind === "string" && /^\s*secrets?\s*$/i.test(kind);
+}
+
+/** Whether objects of this kind hold a template from which a Secret is made: ExternalSecret, SealedSecret. */
+function isSecretGeneratorKind(kind: Value | undefined): boolean {
+  return typeof kind === "string" && kind.endsWith("Secret");
+}
+
+/** A Secret's public fields, each with the depth to which it stays readable. `engineVersion` and `mergePolicy` occur in templates. */
+const readableDepthByField: ReadonlyMap<string, number> = new Map(
+  ["apiVersion", "kind", "type", "immutable", "engineVersion", "mergePolicy"].map((name) => [name, 0]),
+);
+
+const readableDepthByMetadataKey: ReadonlyMap<string, number> = new Map([
+  ...["name", "namespace", "generateName", "uid", "resourceVersion", "generation", "selfLink"].map((name) => [name, 0] as const),
+  ...["creationTimestamp", "deletionTimestamp", "deletionGracePeriodSeconds"].map((name) => [name, 0] as const),
+  ["labels", 1],
+  ["finalizers", 1],
+  ["ownerReferences", 2],
+  ["managedFields", Number.POSITIVE_INFINITY],
+]);
+
+/** Annotations in these domains are plain metadata. Others may hold a JSON or encoded copy of the secret values. */
+const publicAnnotationDomains = /(?:^|\.)(?:kubernetes\.io|k8s\.io|helm\.sh|fluxcd\.io|argoproj\.io|cert-manager\.io)\//;
+
+const publicAnnotationValuePattern = /^[\w./:,=@ -]{0,100}$/;
+
+/** A valid Secret key. Anything else may be a misplaced secret value. */
+const secretKeyPattern = /^[\w.-]{1,253}$/;
+
+/** The byte length of the Secret value that a mask token replaces; undefined if the text is not a mask token. */
+export function readMaskedByteLength(text: string): number | undefined {
+  return text.startsWith(maskTokenPrefix) ? Number.parseInt(text.slice(maskTokenPrefix.length), 10) : undefined;
+}
+
+/** Whether a string, masked or not, is invalid base64. Placeholders that a tool may substitute are exempt. */
+export function isInvalidBase64(text: string): boolean {
+  if (readMaskedByteLength(text) !== undefined) return text.endsWith(invalidBase64Suffix);
+  return decodeBase64Bytes(text) === undefined && !/[<>{}[\]()$%@#:_]/.test(text);
+}
+
+/** Masks the Secrets nested anywhere in a value. Returns the same instance if there are none. */
+function maskNestedSecrets(value: Value, digest: KeyedHashFunction, inSecretGenerator: boolean): Value {
+  if (isList(value)) return mapItems(value, (item) => maskNestedSecrets(item, digest, inSecretGenerator));
+  if (!isMap(value)) return value;
+  const kind = value.get("kind");
+  if (isSecretKind(kind)) return isSecretReference(value) ? value : maskSecretObject(value, digest);
+  const isGenerator = inSecretGenerator || isSecretGeneratorKind(kind);
+  return mapValues(value, (item, key) => maskSecretsInMapEntry(key, item, digest, isGenerator));
+}
+
+/** Whether the map is only a reference to a Secret. References can have a `kind` too, though some leave it to a default. */
+function isSecretReference(value: ValueMap): boolean {
+  return [...value].every(([key, fieldValue]) => secretReferenceFieldNames.has(key) && !isMap(fieldValue) && !isList(fieldValue));
+}
+
+const secretReferenceFieldNames: ReadonlySet<string> = new Set([
+  ...["kind", "name", "namespace", "apiVersion", "apiGroup", "group", "key", "optional", "valuesKey", "targetPath", "sectionName"],
+  ...["uid", "resourceVersion", "fieldPath", "controller", "blockOwnerDeletion"],
+  // Fields of the resource list in an Argo CD Application's status.
+  ...["version", "status", "hook", "syncWave", "requiresPruning", "requiresDeletionConfirmation"],
+]);
+
+function maskSecretsInMapEntry(key: string, value: Value, digest: KeyedHashFunction, inSecretGenerator: boolean): Value {
+  if (key === lastAppliedAnnotation && typeof value === "string") return maskLastApplied(value, digest);
+  if (isMap(value) && inSecretGenerator && key === "template") return maskSecretObject(value, digest, maskText);
+  // Only Secrets have a stringData field, so mask it even if the object's kind is misspelled.
+  if (isMap(value) && key.length === "stringData".length && /^stringdata$/i.test(key))
+    return maskValues(value, (text) => maskText(text, digest));
+  return maskNestedSecrets(value, digest, inSecretGenerator);
+}
+
+/**
+ * Masks every field of a Secret that is not known to be public. `maskData` masks the values of `data`, which are base64 in a Secret and
+ * plain text in a template.
+ */
+function maskSecretObject(secret: ValueMap, digest: KeyedHashFunction, maskData: typeof maskText = maskBase64): Value {
+  return new Map(
+    [...secret].map(([key, value]) => {
+      if (key === "metadata" && isMap(value)) return [key, maskMetadata(value, digest)];
+      const maskString = key === "data" ? maskData : maskText;
+      return [key, maskUnlessPublic(value, readableDepthByField.get(key), (text) => maskString(text, digest))];
+    }),
+  );
+}
+
+function maskMetadata(metadata: ValueMap, digest: KeyedHashFunction): Value {
+  return new Map(
+    [...metadata].map(([key, value]) => {
+      if (key === "annotations" && isMap(value))
+        return [key, new Map([...value].map(([name, text]) => [name, maskAnnotation(name, text, digest)]))];
+      return [key, maskUnlessPublic(value, readableDepthByMetadataKey.get(key), (text) => maskText(text, digest))];
+    }),
+  );
+}
+
+function maskUnlessPublic(value: Value, readableDepth: number | undefined, maskString: (text: string) => string): Value {
+  return readableDepth !== undefined && isWithinDepth(value, readableDepth) ? value : maskValues(value, maskString);
+}
+
+function isWithinDepth(value: Value, maxLevels: number): boolean {
+  if (maxLevels === Number.POSITIVE_INFINITY || (!isMap(value) && !isList(value))) return true;
+  return maxLevels > 0 && [...value.values()].every((item) => isWithinDepth(item, maxLevels - 1));
+}
+
+/** Masks a map of strings. Invalid values lose their content but keep their type, so that they cause the same schema error. */
+function maskValues(values: Value, maskString: (text: string) => string): Value {
+  if (!isMap(values)) return maskValue(values, maskString);
+  return new Map([...values].map(([key, value]) => [secretKeyPattern.test(key) ? key : "…", maskValue(value, maskString)]));
+}
+
+function maskValue(value: Value, maskString: (text: string) => string): Value {
+  // Null and the empty string reveal nothing, and the server stores null as an empty string.
+  if (value === null || value === "") return value;
+  if (typeof value === "string") return maskString(value);
+  if (typeof value === "boolean") return false;
+  if (isMap(value)) return new Map();
+  return isList(value) ? [] : 0;
+}
+
+/** Masks Secrets in a last-applied annotation; returns it unchanged if it has none. */
+function maskLastApplied(text: string, digest: KeyedHashFunction): string {
+  if (!/"kind":\s*"[^"]*secret/i.test(text)) return text;
+  const { value, problem } = parseJson(text);
+  if (problem !== undefined) return maskText(text, digest);
+  const maskedObject = maskSecret(value, digest);
+  return maskedObject === value ? text : printJson(maskedObject);
+}
+
+function maskAnnotation(name: string, text: Value, digest: KeyedHashFunction): Value {
+  if (name === lastAppliedAnnotation && typeof text === "string") {
+    const maskedAnnotation = maskLastApplied(text, digest);
+    return maskedAnnotation === text ? maskText(text, digest) : maskedAnnotation;
+  }
+  const isPublic = typeof text === "string" && publicAnnotationValuePattern.test(text) && publicAnnotationDomains.test(name);
+  return isPublic ? text : maskValue(text, (secretText) => maskText(secretText, digest));
+}
+
+function maskText(text: string, digest: KeyedHashFunction): string {
+  return createMaskToken(utf8Encoder.encode(text), digest);
+}
+
+/** Invalid base64 is masked as plain text, with a suffix that flags it. */
+function maskBase64(text: string, digest: KeyedHashFunction): string {
+  const bytes = decodeBase64Bytes(text);
+  if (bytes === undefined) return `${maskText(text, digest)}${isInvalidBase64(text) ? invalidBase64Suffix : ""}`;
+  return `${createMaskToken(Uint8Array.from(bytes), digest)}${/[\r\n]/.test(text) ? "\n" : ""}`;
+}
+
+function createMaskToken(bytes: Uint8Array, digest: KeyedHashFunction): string {
+  return `${maskTokenPrefix}${bytes.length}:${digest(bytes)}`;
+}
+
+/** Every runtime has it, but `shared` is compiled without their types. */
+declare const TextEncoder: new () => { encode(text: string): Uint8Array };
+const utf8Encoder = new TextEncoder();
+
+const maskTokenPrefix = "\u0001hidden:";
+
+const invalidBase64Suffix = "!";
+
+/** Replaces each mask token in a string with a description. A last-applied annotation has tokens inside its JSON. */
+export function describeMaskTokens(text: string, describeByteCount: (bytes: number) => string): string {
+  return text.includes("hidden:") ? text.replace(maskTokenPattern, (_, byteCount: string) => describeByteCount(Number(byteCount))) : text;
+}
+
+const maskTokenPattern = new RegExp(`(?:${maskTokenPrefix}|\\\\u0001hidden:)(\\d+):[\\w-]*(?:${invalidBase64Suffix}|\\\\n|\\n)?`, "g");
+
+/** Renames `stringData` to `data` in a field set. */
+export function renameStringDataToData(set: FieldSet): FieldSet {
+  const stringDataFields = childAt(set, field("stringData"));
+  if (stringDataFields === undefined) return set;
+  const dataPaths = [...iteratePaths(stringDataFields)].map((path): FieldPath => [...fieldPath("data"), ...path]);
+  return union(recursiveDifference(set, createFieldSet(fieldPath("stringData"))), fieldSetFromPaths(dataPaths));
+}
+
+/** Merges a Secret's stringData into data, as the server does. Equal values have equal tokens in both. */
+export function mergeStringDataIntoData(object: Value): Value {
+  if (!isMap(object) || object.get("kind") !== "Secret") return object;
+  const [data, stringDataMap] = [object.get("data"), object.get("stringData")];
+  if (!isMap(stringDataMap)) return object;
+  return new Map(object).set("data", new Map([...(isMap(data) ? data : []), ...stringDataMap]));
+}
+
+/** Converts `stringData` to `data` only if its values are masked, because tokens need no base64 encoding. */
+export function convertMaskedStringData(object: Value): Value {
+  const stringDataMap = valueAt(object, "stringData");
+  const isFullyMasked =
+    isMap(stringDataMap) &&
+    [...stringDataMap.values()].every((value) => !value || (typeof value === "string" && readMaskedByteLength(value) !== undefined));
+  const convertedObject = isFullyMasked ? mergeStringDataIntoData(object) : object;
+  return convertedObject === object || !isMap(convertedObject) ? object : withEntry(convertedObject, "stringData", undefined);
+}
+
+/**
+ * Whether the object's kind is exactly "Secret". `maskSecret` matches more loosely, because it also sees objects that are still being
+ * typed.
+ */
+export function hasSecretKind(object: Value): boolean {
+  return valueAt(object, "kind") === "Secret";
+}

@@ -1,0 +1,352 @@
+import { decodeManagedFields } from "../../apply/managedFields.ts";
+import type { ManagedFieldsEntry, ObjectWithManagedFields } from "../../apply/model.ts";
+import type { FieldPath } from "../../fieldpath/pathElement.ts";
+import type { FieldSet } from "../../fieldpath/set.ts";
+import type { Value } from "../../fieldpath/value.ts";
+import type { ManifestDocument, ManifestObject, ObjectKey, UndeployedFile } from "../../manifest/model.ts";
+import type { ConfigurableRole, DataKindSettings } from "../../manifest/pathRules.ts";
+import type { SchemaType } from "../../schema/model.ts";
+import type { PodPolicies } from "./admission.ts";
+import type { ApplyPolicy, PrunedObject, ReleaseUninstall } from "./applyPolicy.ts";
+import type { Severity } from "./finding.ts";
+import type { AppliedRevisions, CommitHistory } from "./history.ts";
+import type { RenderFacts } from "./renderFacts.ts";
+
+/** The immutable input of features, rules and fixes: one manifest object, at one text version and one live version. */
+export interface Snapshot {
+  readonly document: ManifestDocument;
+  readonly object: ManifestObject;
+  readonly live: LiveLookupResult;
+  readonly kind: KindInfo;
+  readonly applier: Applier;
+  /** How the deployer applies this object; absent for kubectl and unknown tools. */
+  readonly policy?: ApplyPolicy | undefined;
+  /** If the applier is undecided, the apply policy of each possible applier, in the order of `applier.possible`. */
+  readonly possiblePolicies?: readonly (ApplyPolicy | undefined)[];
+  /** For a new object: the live objects of the same kind that its apply unit applied earlier and no longer contains. */
+  readonly replaces?: readonly PrunedObject[];
+  /** Set by `getDecisiveSnapshot` if the deployer deletes the live object before this creation. `refusedSnapshot`: its refused dry run. */
+  readonly deletedFirst?: { readonly live: Value; readonly because: string; readonly refusedSnapshot: Snapshot | undefined };
+  /** For a hook, which is predicted as a new object: the object of its name that the last run left. */
+  readonly formerHook?: Value | undefined;
+  /** Set if the object declares a release, which this change uninstalls. `deletedObjects` lists only kinds that can hold data. */
+  readonly reinstall?: (ReleaseUninstall & { readonly deletedObjects: readonly UninstalledObject[] }) | undefined;
+  /**
+   * Set if the object was rendered from a kustomization or chart. `as deployed`: including what Flux or Argo CD adds. `alone`: from the
+   * kustomization's or chart's own files only.
+   */
+  readonly rendered?: "as deployed" | "alone";
+  readonly renderFacts?: RenderFacts;
+  /** The object in known earlier versions of the file. Lazy, because it is needed only when a field is missing. */
+  readonly earlier?: () => readonly Value[];
+  /** The object's history in Git. Read only for files and units with a finding that a merge base bears on. */
+  readonly committed?: () => CommitHistory | undefined;
+  /** From the status of the live Kustomization or Application. */
+  readonly appliedRevisions?: AppliedRevisions | undefined;
+  /** The object as it appears in the last Helm release, if known. */
+  readonly released?: Value;
+  /** If Helm's release is unread: a manifest that is closer to it than `object`, from Git or from before the edits that are being tried. */
+  readonly likelyReleased?: Value | undefined;
+  /** Whether the last Helm release contains the object; undefined if that release is unknown. */
+  readonly isInLastRelease?: boolean | undefined;
+  /** Set if the release's latest revision failed after a deployed one. Helm compares the next upgrade with the deployed one. */
+  readonly failedRevision?: FailedRevision | undefined;
+  /**
+   * What the release's revisions show, if they were listed. `none`: there is nothing to upgrade. `flawless`: all are listed, and none has
+   * failed.
+   */
+  readonly releaseHistory?: "none" | "flawless" | "other" | undefined;
+  /** For a custom resource with managedFields entries at other versions: its CRD in the cluster, if that was read. */
+  readonly liveCrd?: Value | undefined;
+  /** The units of other tools that have deployed the object. */
+  readonly otherUnits?: readonly RetirableUnit[] | undefined;
+  /** The unlisted field managers that any object of the session shows to be controllers. */
+  readonly evidentControllers?: readonly string[] | undefined;
+  readonly sharedWith?: CompetingUnit | undefined;
+  /** On one object of a release of the helm command: the Flux object that also upgrades that release, as in "HelmRelease shop/web". */
+  readonly upgradingHelmRelease?: string | undefined;
+  /** The name of another Helm release whose last manifest has the object, although the object's annotations may not show that. */
+  readonly otherListingRelease?: string | undefined;
+  /** For an ExternalSecret: the Secret whose data it is about to replace. */
+  readonly replacedSecret?: LiveLookupResult | undefined;
+  /** For a Secret that an ExternalSecret has written without owning it: that ExternalSecret, whose policy decides on the other keys. */
+  readonly writingExternalSecret?: LiveLookupResult | undefined;
+  readonly undeployed?: UndeployedFile | undefined;
+  /** Why the namespace rejects new objects. Set only without a live object, which would prove that the namespace exists. */
+  readonly namespaceProblem?: "missing" | "terminating";
+  /**
+   * For a claim that grows: whether its StorageClass allows that. `pending`: the cluster's does not, but the repository has a version that
+   * does.
+   */
+  readonly storageClass?: "expands" | "fixed" | "missing" | "pending" | "unread" | undefined;
+  /** What an accepted dry run of this text has shown. `changedPaths`: the sent values that admission changed in its `object`. */
+  readonly dryRun?:
+    | { readonly warnings: readonly string[]; readonly changedPaths: readonly FieldPath[]; readonly object: Value }
+    | undefined;
+  /** For a workload: what restricts the pods of its namespace, if anything is known to. */
+  readonly podPolicies?: PodPolicies | undefined;
+  /** Set if the object's namespace is missing, and the apply creates it only after sending the object. */
+  readonly precedesNamespace?: true;
+  /** The namespace from a flag such as `kubectl apply -n`. An object in a different namespace is rejected. */
+  readonly namespaceFlag?: string;
+  /** Whether this file, or another file in the same check, contains the CRD for the object's kind. */
+  readonly definesKind?: boolean;
+  /** Set if the chart's `crds/` defines the object's kind, but the apply leaves the cluster's CRD as it is. */
+  readonly keepsLiveCrd?: true;
+  /**
+   * Set if the checked files declare the object more than once. `before`: the previous declaration, if any. `after`: the number of later
+   * ones. `beforeIn`: the previous declaration's file, if it is not this one.
+   */
+  readonly duplicates?: { readonly before: Value | undefined; readonly after: number; readonly beforeIn?: string };
+  /** The current time in milliseconds since the epoch, for computing ages. */
+  readonly now: number;
+  /** The severities that the user chose, by the rule's code. */
+  readonly levels: SeverityByRuleCode;
+  /** The findings to suppress in this file. */
+  readonly ignores: readonly RuleSuppression[];
+  readonly names: ManagerNameSettings;
+  readonly dataKinds?: DataKindSettings | undefined;
+}
+
+/** A release, Kustomization, HelmRelease or Application that has applied an object besides the object's own unit. */
+interface OtherUnit {
+  /** "release shop", "Application shop" */
+  readonly name: string;
+}
+
+/** Another unit that still applies the object, so that the two overwrite each other. */
+export interface CompetingUnit extends OtherUnit {
+  /** The annotation that stops it from deleting the object. */
+  readonly keepAnnotation: string;
+  /** Set if both units are Helm releases. `same`: the helm command has upgraded the release of this HelmRelease. */
+  readonly release?: "other" | "same";
+}
+
+/** A unit of another tool that has applied the object at some time, and must let go of it before that tool is retired. */
+export interface RetirableUnit extends OtherUnit {
+  /** The names under which its tool has written the object. */
+  readonly managers: readonly string[];
+  /** `exists`: it is in the cluster, but which objects it lists was not read. */
+  readonly presence: "lists" | "exists" | "unknown";
+  /** How to make it let go of the object without deleting it, as a clause. */
+  readonly retirementStep: string;
+}
+
+export interface FailedRevision {
+  readonly number: number;
+  readonly deployedNumber: number;
+}
+
+interface UninstalledObject {
+  readonly key: ObjectKey;
+  readonly live: Value | undefined;
+}
+
+/** User settings for field manager names. A trailing `*` matches any suffix. */
+export interface ManagerNameSettings {
+  /** Display names by manager name. */
+  readonly aliases: Readonly<Record<string, string>>;
+  /** Other field manager names that the user applies under, now or in the past. */
+  readonly us: readonly string[];
+  /** Corrected roles by manager name. */
+  readonly roles?: Readonly<Record<string, ConfigurableRole>> | undefined;
+}
+
+export type SeverityByRuleCode = Readonly<Record<string, SeverityOrOff>>;
+
+export type SeverityOrOff = Severity | "off";
+
+/** Suppresses a rule for one field or for all fields. */
+export interface RuleSuppression {
+  readonly code: string;
+  /** The field path in kubectl's notation. */
+  readonly field: string | undefined;
+}
+
+/** The schema and API properties of the object's kind. */
+export interface KindInfo {
+  /** The schema at the manifest's apiVersion. */
+  readonly type: SchemaType;
+  /**
+   * The schema's source: the cluster (authoritative), the bundled copy (until the cluster's is loaded), or a workspace CRD (which may not
+   * be installed yet). A finding based on a "deduced" schema is a guess and must say that the server decides.
+   */
+  readonly schemaSource: "bundled" | "server" | "workspace" | "deduced";
+  /** The schema of a workspace CRD beside that of the cluster. Only open files have it: a batch run knows which of the two is in force. */
+  readonly workspaceType?: SchemaType;
+  /** The cluster's schema, if `type` is that of a CRD which the same apply changes. */
+  readonly typeBeforeApply?: SchemaType;
+  /** Schema at another apiVersion of the same kind, undefined where none is known. */
+  readonly typeAt: (apiVersion: string) => SchemaType | undefined;
+  /** Fields that the main endpoint resets before ownership is recorded: status, for most kinds that have it as a subresource. */
+  readonly resetFields: FieldSet;
+  readonly namespaced: boolean;
+  readonly subresources: readonly string[];
+  /** All versions at which the cluster serves a custom kind, if known. */
+  readonly served?: readonly string[];
+}
+
+/** Where a live object was read. */
+export type LiveSource =
+  | {
+      readonly from: "cluster";
+      readonly context: string;
+      /** Set if the cluster holds only what another revision would deploy. */
+      readonly isSimulated?: true;
+      /** The kubeconfig path, if it is not kubectl's default. */
+      readonly kubeconfig?: string;
+      /** True if the kubeconfig has several contexts and none was chosen, so the current context is used. */
+      readonly contextAssumed?: boolean;
+      readonly namespace: string | undefined;
+      /** True if the manifest has no namespace. */
+      readonly namespaceAssumed: boolean;
+      /**
+       * Where an assumed namespace comes from. `path`: the `.field-ownership.yaml` file. `default`: neither the settings nor the context
+       * name a namespace.
+       */
+      readonly namespaceFrom?: "path" | "setting" | "context" | "default" | "pod";
+    }
+  | { readonly from: "file"; readonly file: string };
+
+/** A live object with its ownership decoded. */
+export type LiveObject = ObjectWithManagedFields;
+
+/** The result of looking up the live object: the object, or the reason why it is unavailable, with the details to show to the user. */
+export type LiveLookupResult =
+  | {
+      readonly state: "live";
+      readonly live: LiveObject;
+      readonly source: LiveSource;
+      /** Milliseconds since the epoch. */
+      readonly readAt: number;
+      /** Why refreshing failed, so that the object may be out of date. Absent if it is current. */
+      readonly stale?: RefreshFailure;
+      /** Fields whose ownership moved between managers since the object was first read, with the most recent change last. */
+      readonly ownershipChanges?: readonly OwnershipChange[];
+    }
+  /** A saved file without managedFields: nothing is known about owners. */
+  | { readonly state: "ownersUnknown"; readonly live: LiveObject; readonly source: LiveSource; readonly readAt: number }
+  | { readonly state: "absent"; readonly source: LiveSource }
+  | {
+      /** `ownersNotTracked`: the API server keeps no managedFields, so server-side apply is impossible. */
+      readonly state: "denied" | "signedOut" | "unreachable" | "slow" | "noSuchKind" | "ownersNotTracked";
+      readonly source: LiveSource;
+      readonly message: string;
+    }
+  /** The request is in flight. */
+  | { readonly state: "pending" }
+  | { readonly state: "untrusted"; readonly message: string }
+  /**
+   * No cluster is queried: there is no kubeconfig or context, the user has not connected, or cluster access is switched off. The message
+   * says which, and what to do.
+   */
+  | {
+      readonly state: "off";
+      readonly message: string;
+      /** Connecting to it would help. */
+      readonly connect?: ConnectableContext;
+      /** Set if the message explains this object alone. */
+      readonly nextStep?: string;
+    };
+
+/** A field that one manager took from another by writing a different value. */
+export interface OwnershipChange {
+  readonly path: FieldPath;
+  readonly changeCount: number;
+  /** The managers that have owned the field, the current one last. */
+  readonly between: readonly Omit<ManagedFieldsEntry, "fields">[];
+}
+
+/** Why the live object could not be refreshed, so that the cached copy may be out of date. */
+export interface RefreshFailure {
+  readonly state: "signedOut" | "unreachable" | "slow";
+  readonly message: string;
+}
+
+/** A context that must not be queried until the user connects to it. */
+export interface ConnectableContext {
+  readonly context: string;
+  /** The address of the context's API server. */
+  readonly server: string;
+  /** The exec credential plugin, if any. */
+  readonly executes: string | undefined;
+  /**
+   * The key under which the user's consent is stored. It covers everything that determines which programs are run, which files are read and
+   * which hosts are contacted, and who chose the context.
+   */
+  readonly identity: string;
+}
+
+/** `replace`: the manifest overwrites the whole object, as Argo CD does with `Replace=true`. */
+export type ApplyMethod = "server-side" | "client-side" | "helm3" | "replace";
+
+/** The field manager that applies the manifest, with the evidence. If undecided, only what every possible one meets is reported. */
+export type Applier =
+  | {
+      readonly decided: true;
+      readonly manager: string;
+      readonly with: ApplyMethod;
+      /** Null unless the apply is server-side, the only method that checks ownership. */
+      readonly force: boolean | null;
+      readonly inferred: boolean;
+      /**
+       * Set if the apply method is a guess: Helm's annotations were added to the object by hand, so its managedFields do not show how Helm
+       * applies.
+       */
+      readonly isMethodAssumed?: true;
+      /** Set if the manager has none of the file's values, and so may only have taken its fields. The file's neighbours then decide. */
+      readonly isInDoubt?: true;
+      /** Whether the manager applies more fields than this file contains, if configured. */
+      readonly partial?: boolean;
+      /** Why this applier was chosen, as a clause for messages: "because it set 12 of this file's 13 fields in the cluster". */
+      readonly evidence: string;
+    }
+  | {
+      readonly decided: false;
+      /** Whether to ask the user which tool applies the file. False if the live object may be an unrelated object with the same name. */
+      readonly ask: boolean;
+      /** Possible appliers that own fields of the file, by descending field count. */
+      readonly candidates: readonly { readonly manager: string; readonly fields: number }[];
+      /** The deployer is configured to skip this object; `evidence` names the setting. */
+      readonly isExempt?: true;
+      /** The deployer that applies the file is meant for another cluster. */
+      readonly isForOtherCluster?: true;
+      /** The kubectl command that created the object, if nobody has applied it since: "kubectl create". */
+      readonly createdBy?: string;
+      /** No tool has left a trace on the object, so `possible` is only a default. */
+      readonly hasNoPastApplier?: true;
+      /** The tools that may be the applier. A finding is reported only if it holds for all of them. */
+      readonly possible?: readonly DecidedApplier[];
+      readonly evidence: string;
+    };
+
+export type DecidedApplier = Extract<Applier, { readonly decided: true }>;
+
+/** What the server answered to the dry run of an apply. */
+export type DryRunOutcome =
+  /** The object as it would be stored. */
+  | { readonly kind: "accepted"; readonly object: Value; readonly warnings?: readonly string[] }
+  /** `causes`: for a conflict, the fields and their managers as the server reports them. */
+  | { readonly kind: "refused"; readonly code: number; readonly message: string; readonly causes: readonly StatusCause[] };
+
+/** One entry of `details.causes` in the server's error response. */
+export interface StatusCause {
+  readonly message: string;
+  readonly field: string;
+}
+
+/** The live object, with or without managedFields; undefined if it is unavailable or may be out of date. */
+export function getUpToDateLiveObject(live: LiveLookupResult): Value | undefined {
+  return live.state === "ownersUnknown" || (live.state === "live" && live.stale === undefined) ? live.live.object : undefined;
+}
+
+/** Decodes a live object's managedFields, collecting errors in `problems`. Callers should cache it by uid and resourceVersion. */
+export function decodeLiveObject(object: Value): LiveObject {
+  const { entries, problems } = decodeManagedFields(object);
+  return { object, managedFields: entries, problems };
+}
+
+/** Whether the answer comes from the base of a change, which stands in for a cluster. */
+export function isSimulated(live: LiveLookupResult): boolean {
+  return "source" in live && live.source.from === "cluster" && live.source.isSimulated === true;
+}

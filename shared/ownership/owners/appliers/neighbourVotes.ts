@@ -1,0 +1,48 @@
+/** Takes the applier of an object that has no evidence left from the nearest objects of its repository. */
+
+import { groupBy } from "../../../util/collections.ts";
+import { formatCount } from "../../../util/text.ts";
+import type { Applier, DecidedApplier } from "../../model/snapshot.ts";
+import { clearMajorityShare } from "./folderVotes.ts";
+import { createDecidedApplier, maxPossibleAppliers } from "./inferApplier.ts";
+
+/** Whether the object's own managedFields leave a question that other objects can answer. */
+export function needsNeighbours(applier: Applier): boolean {
+  return applier.decided ? applier.isInDoubt === true : applier.ask;
+}
+
+/** Whether an object's applier is certain enough to count for its neighbours. */
+export function mayVote(applier: Applier): applier is DecidedApplier {
+  return applier.decided && !applier.isMethodAssumed && !applier.isInDoubt;
+}
+
+/**
+ * Chooses the applier that a clear majority of the neighbours have. An object that shows past appliers accepts only one of those. If the
+ * neighbours disagree, their appliers become the possible ones.
+ */
+export function inferFromNeighbours(ownApplier: Applier, neighbours: readonly Applier[]): Applier {
+  const voters = neighbours.filter(mayVote);
+  const groups = [...groupBy(voters, getApplierKey).values()].sort((a, b) => b.length - a.length);
+  const likelyAppliers = groups.map((group) =>
+    createDecidedApplier(group[0].manager, group[0].with, describeVote(group.length, voters.length)),
+  );
+  const [favourite] = likelyAppliers;
+  if (favourite === undefined) return ownApplier;
+  const isClear = (groups[0]?.length ?? 0) / voters.length >= clearMajorityShare;
+  if (ownApplier.decided) return isClear && !voters.some(({ manager }) => manager === ownApplier.manager) ? favourite : ownApplier;
+  if (!ownApplier.hasNoPastApplier) {
+    const isPossible = ownApplier.possible?.some((applier) => getApplierKey(applier) === getApplierKey(favourite)) === true;
+    return isClear && isPossible ? favourite : ownApplier;
+  }
+  if (isClear) return favourite;
+  return likelyAppliers.length <= maxPossibleAppliers ? { ...ownApplier, possible: likelyAppliers } : ownApplier;
+}
+
+function getApplierKey({ manager, with: method }: DecidedApplier): string {
+  return `${manager} ${method}`;
+}
+
+function describeVote(agreeingCount: number, totalCount: number): string {
+  const objects = totalCount === 1 ? "the nearest object" : `${agreeingCount} of the ${formatCount(totalCount, "nearest object")}`;
+  return `it applies ${objects} in this repository`;
+}

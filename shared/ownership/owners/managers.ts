@@ -1,0 +1,193 @@
+/**
+ * Answers what the table in `managerTable.ts` says of a field manager's name.
+ * Invariant: an unlisted name is shown verbatim and may be an applier. No other file tests how a name is spelled.
+ */
+
+import type { ManagerIdentity } from "../../apply/model.ts";
+import type { ConfigurableRole, PathRule } from "../../manifest/pathRules.ts";
+import { groupBy } from "../../util/collections.ts";
+import type { ApplyMethod, ManagerNameSettings } from "../model/snapshot.ts";
+import type { ForceConflictsOption, ManagerKind, ManagerProfile, ManagerTrait } from "./managerTable.ts";
+import { argoSetManager, externalSecretManagerPrefix, managerProfiles, pipelineWords, traitsByManagerKind } from "./managerTable.ts";
+
+/** The behaviour of a known field manager. */
+export interface KnownManager {
+  /** Whether the manager reverts changes to its fields; `maybe`: not automatically, or unknown. */
+  readonly revertsChanges: "yes" | "no" | "maybe";
+  readonly kind: ManagerKind;
+}
+
+/** Looks up a field manager; returns undefined if it is unknown. */
+export function findKnownManager(owner: ManagerIdentity): KnownManager | undefined {
+  const row = findManagerProfile(owner);
+  return row?.displayName === undefined ? undefined : { revertsChanges: traitsByManagerKind[row.kind].reverts, kind: row.kind };
+}
+
+/** The category that a manager's name suggests, also where the name is only a guess. `roles.ts` decides what follows from it. */
+export function getTypicalKind(owner: ManagerIdentity): ManagerKind {
+  return findManagerProfile(owner)?.kind ?? "program";
+}
+
+/** The family of tools that writes under this name, whatever the operation. */
+export function getManagerTool(manager: string): ManagerProfile["tool"] {
+  return listProfiles(manager).find(({ tool }) => tool !== undefined)?.tool;
+}
+
+/** Whether a field manager is Helm or a program that embeds it, such as helm-controller or terraform-provider-helm. */
+export function isHelmManager(manager: string): boolean {
+  return listProfiles(manager).some(({ tool }) => tool === "helm");
+}
+
+export function hasManagerTrait(manager: string, trait: ManagerTrait): boolean {
+  return listProfiles(manager).some(({ traits }) => traits?.includes(trait));
+}
+
+/** Whether the name is that of a program which runs in the cluster and reconciles objects. */
+export function isReconcilerName(manager: string): boolean {
+  return ["controller", "platform", "deployer"].includes(findManagerProfileForApply(manager)?.kind ?? "program");
+}
+
+export function isPipelineName(manager: string): boolean {
+  return manager
+    .toLowerCase()
+    .split(/[^a-z]/)
+    .some((word) => pipelineWords.includes(word));
+}
+
+/** The name of the ExternalSecret on whose behalf this manager writes, if it does. */
+export function readExternalSecretName(manager: string): string | undefined {
+  return manager.startsWith(externalSecretManagerPrefix) ? manager.slice(externalSecretManagerPrefix.length) : undefined;
+}
+
+export function getRevertBehavior(kind: ManagerKind): KnownManager["revertsChanges"] {
+  return traitsByManagerKind[kind].reverts;
+}
+
+/** Takes what `.field-ownership.yaml` says about manager names, and nothing else of a path's rules. */
+export function toManagerNameSettings(rules: Pick<PathRule, keyof ManagerNameSettings> | undefined): ManagerNameSettings {
+  return { aliases: rules?.aliases ?? {}, us: rules?.us ?? [], roles: rules?.roles };
+}
+
+/** The role that the user gave this manager name. An exact name wins over a pattern. */
+export function findConfiguredRole(manager: string, { roles }: Pick<ManagerNameSettings, "roles">): ConfigurableRole | undefined {
+  if (roles === undefined) return undefined;
+  if (Object.hasOwn(roles, manager)) return roles[manager];
+  return Object.entries(roles).findLast(([pattern]) => createManagerNameMatcher(pattern)(manager))?.[1];
+}
+
+/** A manager's display name: "the autoscaler", "Flux", "kubectl edit". User aliases take precedence; unknown names are quoted. */
+export function getManagerDisplayName(owner: ManagerIdentity, { aliases }: Pick<ManagerNameSettings, "aliases">): string {
+  const alias = Object.keys(aliases).find((name) => createManagerNameMatcher(name)(owner.manager));
+  const row = findManagerProfile(owner);
+  const displayName = alias === undefined ? row?.displayName : aliases[alias];
+  return displayName?.replace("*", () => owner.manager) ?? `"${owner.manager}"`;
+}
+
+/** Whether a name can be written under `roles`, where an asterisk would make it a pattern for other managers too. */
+export function isConfigurableName(manager: string): boolean {
+  return !manager.includes("*");
+}
+
+/** Whether the user configured this manager name as one of their own. */
+export function isUsersOwnManager(manager: string, ownManagerPatterns: ManagerNameSettings["us"]): boolean {
+  return ownManagerPatterns.some((name) => createManagerNameMatcher(name)(manager));
+}
+
+/** Whether this manager could be a tool that applies manifests. */
+export function mayApplyManifests(manager: string): boolean {
+  const row = findManagerProfileForApply(manager);
+  return row === undefined || (row.applies ?? traitsByManagerKind[row.kind].applies);
+}
+
+/** Whether the manager is a cloud's add-on manager or an operator, which writes objects from its own configuration. */
+export function isPlatformManager(manager: string): boolean {
+  return findManagerProfileForApply(manager)?.kind === "platform";
+}
+
+/** Whether the manager writes whole objects instead of editing fields. */
+export function writesWholeObjects(manager: string): boolean {
+  return findManagerProfileForApply(manager)?.writesWholeObjects === true;
+}
+
+/** Whether the manager recreates objects from a backup. */
+export function isBackupTool(manager: string): boolean {
+  return findManagerProfileForApply(manager)?.restoresBackups === true;
+}
+
+/** The apply method that a manager's name implies. */
+export function getApplyMethod(manager: string): Exclude<ApplyMethod, "replace"> {
+  return findManagerProfileForApply(manager)?.applyMethod ?? "server-side";
+}
+
+/** Whether the manager forces conflicts. Null for apply methods that have no conflicts. */
+export function forcesConflicts(manager: string, method: ApplyMethod): boolean | null {
+  return method === "server-side" ? findManagerProfileForApply(manager)?.alwaysForcesConflicts === true : null;
+}
+
+/** How to force conflicts with this manager. Undefined if it always forces (Flux, Argo CD) or the option is unknown. */
+export function getForceConflictsOption(manager: string): ForceConflictsOption | undefined {
+  const row = findManagerProfileForApply(manager);
+  return row?.displayName === undefined ? { tool: "kubectl" } : row.forceConflictsOption;
+}
+
+/** Whether an entry is the ApplicationSet controller's, which writes a set back through its Go type whenever a webhook asks for a refresh. */
+export function isSetWriteBack({ manager, subresource }: ManagerIdentity): boolean {
+  return manager === argoSetManager && subresource === "";
+}
+
+/**
+ * The rows without wildcards, which take precedence over the patterns.
+ */
+const profilesByExactManagerName = groupBy(
+  managerProfiles.filter(({ name }) => !name.includes("*")),
+  ({ name }) => name,
+);
+const wildcardManagerProfiles = managerProfiles
+  .filter(({ name }) => name.includes("*"))
+  .map((row) => ({ row, fits: createManagerNameMatcher(row.name) }));
+
+function findManagerProfile({ manager, operation, subresource }: Omit<ManagerIdentity, "apiVersion">): ManagerProfile | undefined {
+  const isApplicable = (row: ManagerProfile): boolean =>
+    (row.subresource === undefined || row.subresource === subresource) && (row.operation === undefined || row.operation === operation);
+  return listProfiles(manager).find(isApplicable);
+}
+
+/** Cached, because every finding, fix and hover asks about each of an object's managers several times. */
+const profilesByManager = new Map<string, readonly ManagerProfile[]>();
+const maxCachedManagers = 2_000;
+/** The API server allows no longer name. */
+const maxManagerNameLength = 128;
+
+/** The rows that match a name, best first: by the name itself, by the program's name, and then by a pattern. */
+function listProfiles(manager: string): readonly ManagerProfile[] {
+  const cachedRows = profilesByManager.get(manager);
+  if (cachedRows !== undefined) return cachedRows;
+  const names = [...new Set([manager, toProgramName(manager)])];
+  const rows = [
+    ...names.flatMap((name) => profilesByExactManagerName.get(name) ?? []),
+    ...wildcardManagerProfiles.filter(({ fits }) => names.some(fits)).map(({ row }) => row),
+  ];
+  if (profilesByManager.size >= maxCachedManagers) profilesByManager.clear();
+  if (manager.length <= maxManagerNameLength) profilesByManager.set(manager, rows);
+  return rows;
+}
+
+/** A client's default name is its executable's, or the start of its user agent: "k9s.exe", "helm3", "Headlamp 0.39.0 (linux". */
+function toProgramName(manager: string): string {
+  const name = manager.replace(/\.exe$/i, "");
+  const versionIndex = name.search(/[ _.-]?v?\d{1,4}\.\d|\d$/);
+  return versionIndex > 0 ? name.slice(0, versionIndex) : name;
+}
+
+/** The row for a manager's Apply operations. */
+function findManagerProfileForApply(manager: string): ManagerProfile | undefined {
+  return findManagerProfile({ manager, operation: "Apply", subresource: "" });
+}
+
+/** Builds a matcher for a manager name pattern, which may begin or end with `*`. */
+function createManagerNameMatcher(pattern: string): (name: string) => boolean {
+  if (!pattern.includes("*")) return (name) => name === pattern;
+  const literalText = pattern.replaceAll("*", "");
+  if (!pattern.startsWith("*")) return (name) => name.startsWith(literalText);
+  return pattern.endsWith("*") ? (name) => name.includes(literalText) : (name) => name.endsWith(literalText);
+}

@@ -1,0 +1,278 @@
+/**
+ * Decides the role of each managedFields entry. Findings, hovers, `blame` and the order of fixes follow from it.
+ * Invariant: the applier's entries come first, then the user's `roles`. A tool that identifies itself keeps its role,
+ * since a person or a manifest can write any field. Any other entry is judged by what it holds, then by its name, and
+ * last by a guess.
+ *
+ * `managerTable.ts` has every known name with its source, and `managers.ts` looks names up. `roleEvidence.ts` judges
+ * the other managers by their fields, and `server/unit/analysis/evidentControllers.ts` carries that from one object to
+ * the next.
+ */
+
+import type { ManagedFieldsEntry, ManagerIdentity } from "../../apply/model.ts";
+import { fieldPath } from "../../fieldpath/pathElement.ts";
+import { createFieldSet, emptySet, equalSets, type FieldSet, hasAtOrBelow, intersection, size } from "../../fieldpath/set.ts";
+import type { ConfigurableRole } from "../../manifest/pathRules.ts";
+import { getOrCompute, memoize } from "../../util/collections.ts";
+import { mergeStringDataIntoData } from "../model/secrets.ts";
+import type { KindInfo, LiveLookupResult, LiveObject, OwnershipChange, Snapshot } from "../model/snapshot.ts";
+import {
+  findConfiguredRole,
+  findKnownManager,
+  getRevertBehavior,
+  getTypicalKind,
+  hasManagerTrait,
+  isConfigurableName,
+  isHelmManager,
+  isPipelineName,
+  type KnownManager,
+  writesWholeObjects,
+} from "./managers.ts";
+import type { ManagerKind } from "./managerTable.ts";
+import { kubectlReplaceManager } from "./managerTable.ts";
+import { computeAppliedLeafFields, isEntryOfApplier, ownsLastAppliedAnnotation } from "./owners.ts";
+import { listContestedChanges } from "./ownershipChanges.ts";
+import type { RoleEvidence } from "./roleEvidence.ts";
+import { findControllerEvidence, findDeploymentRecord, guessRole, hasCreatedObject, toBodyFields } from "./roleEvidence.ts";
+
+/** `own`: this file's deployer, under any of its names. `deployer`: another one, former or still active. */
+export type ManagerRole = "own" | ConfigurableRole;
+
+/** What a role depends on. Without a manifest, as in `blame`, no entry is `own`. */
+export interface RoleContext
+  extends Pick<Snapshot, "names">,
+    Partial<Pick<Snapshot, "applier" | "object" | "policy" | "evidentControllers">> {
+  readonly kind?: ManifestKind;
+  readonly live?: LiveLookupResult | LiveObject;
+  /** Those of `live`, where that is only the object. */
+  readonly ownershipChanges?: readonly OwnershipChange[];
+}
+
+type ManifestKind = Pick<KindInfo, "type">;
+
+/** A managedFields entry, or only its identity where the fields are not known, as in an error text. */
+export type ManagerEntry = ManagerIdentity & Partial<Pick<ManagedFieldsEntry, "fields" | "time">>;
+
+/** A manager's role, and its habits as far as they are certain. `kind` is `program` where they are not. */
+export interface ManagerClassification extends KnownManager {
+  readonly role: ManagerRole;
+  /** What the role rests on, in a few words. Undefined for the applier, a tool that identifies itself, and an unknown manager. */
+  readonly evidence?: string | undefined;
+  /** Set if the evidence only suggests the role. Nothing is then recommended that removes a field. */
+  readonly isGuess?: true | undefined;
+}
+
+export function classifyManager(context: RoleContext, entry: ManagerEntry): ManagerClassification {
+  return getClassifier(context)(entry);
+}
+
+/** Memoized, because every finding, fix and hover asks about each of an object's entries. */
+const getClassifier = memoize((context: RoleContext) => memoize((entry: ManagerEntry) => computeClassification(context, entry)));
+
+function computeClassification(context: RoleContext, entry: ManagerEntry): ManagerClassification {
+  const { applier, names } = context;
+  const habits = findKnownManager(entry) ?? unknownHabits;
+  if (applier !== undefined && isEntryOfApplier({ applier, names }, entry)) return { ...habits, role: "own" };
+  const configuredRole = findConfiguredRole(entry.manager, names);
+  const judgement: Judgement = configuredRole === undefined ? judgeEntry(context, entry) : { role: configuredRole, text: "by your roles" };
+  const { role, text: evidence, isGuess } = judgement;
+  // Evidence or a pattern gives a role, but no certain habits.
+  const keepsHabits = role === rolesByKind[habits.kind] || (configuredRole === undefined && !isIdentified(entry));
+  const kind = judgement.kind ?? (keepsHabits ? undefined : defaultKindsByRole[role]);
+  return { ...(kind === undefined ? habits : { kind, revertsChanges: getRevertBehavior(kind) }), role, evidence, isGuess };
+}
+
+export function getManagerRole(context: RoleContext, entry: ManagerEntry): ManagerRole {
+  return classifyManager(context, entry).role;
+}
+
+/** Whether there are managers, and all of them are edits by hand: kubectl edit, a dashboard, a script, an AI agent's tool. */
+export function isManualEdit(context: RoleContext, managers: readonly ManagerEntry[]): boolean {
+  return managers.length > 0 && managers.every((owner) => getManagerRole(context, owner) === "hand");
+}
+
+/** Whether all managers set the field automatically on every cluster that they run in. */
+export function areAllAutomaticWriters(context: RoleContext, managers: readonly ManagerEntry[]): boolean {
+  return managers.every((owner) => ["autoscaler", "controller", "injector"].includes(classifyManager(context, owner).kind));
+}
+
+const unknownHabits: KnownManager = { kind: "program", revertsChanges: "maybe" };
+
+const rolesByKind: Readonly<Record<ManagerKind, ConfigurableRole>> = {
+  hand: "hand",
+  library: "unknown",
+  clientSide: "deployer",
+  deployer: "deployer",
+  release: "deployer",
+  autoscaler: "controller",
+  controller: "controller",
+  platform: "controller",
+  injector: "controller",
+  program: "unknown",
+  nobody: "unknown",
+};
+
+const defaultKindsByRole: Readonly<Record<ConfigurableRole, ManagerKind>> = {
+  deployer: "release",
+  hand: "hand",
+  controller: "controller",
+  unknown: "program",
+};
+
+interface Judgement extends Partial<Omit<RoleEvidence, "role">> {
+  readonly role: ConfigurableRole;
+}
+
+function isIdentified(entry: ManagerEntry): boolean {
+  return rolesByKind[findKnownManager(entry)?.kind ?? "program"] !== "unknown";
+}
+
+function judgeEntry(context: RoleContext, entry: ManagerEntry): Judgement {
+  if (isIdentified(entry)) return { role: findRoleOfTool(entry, readLiveObject(context)) };
+  const typicalKind = getTypicalKind(entry);
+  // Such an entry holds everybody's fields.
+  if (typicalKind === "nobody") return { role: entry.subresource === "status" ? "controller" : "unknown" };
+  const fullEntry = toFullEntry(entry);
+  const live = readLiveObject(context);
+  const controllerEvidence = findControllerEvidence(fullEntry, live);
+  // What the table knows of a program's habits is more exact than its fields.
+  const hasKnownHabits = typicalKind !== "library" && findKnownManager(entry) !== undefined;
+  if (controllerEvidence !== undefined) return hasKnownHabits ? { role: "controller", text: controllerEvidence.text } : controllerEvidence;
+  if (rolesByKind[typicalKind] !== "unknown") return { role: rolesByKind[typicalKind], text: "by its name" };
+  const record = entry.subresource === "" ? findDeploymentRecord(fullEntry) : undefined;
+  if (record !== undefined) return record;
+  if (context.evidentControllers?.includes(entry.manager)) return { role: "controller", text: "reconciles other objects" };
+  if (entry.operation === "Apply" && entry.subresource === "" && looksLikeEarlierApply(context, entry.manager, fullEntry.fields))
+    return { role: "deployer", text: "applied most of this file" };
+  const guess = guessRole(fullEntry, live);
+  if (guess?.role === "deployer") return guess;
+  if (wasSeenRewriting(context, entry)) return { role: "controller", text: "was seen to write again" };
+  return guess ?? { role: "unknown" };
+}
+
+function toFullEntry({ fields = emptySet, time, ...identity }: ManagerEntry): ManagedFieldsEntry {
+  return { ...identity, fields, time };
+}
+
+function readLiveObject({ live }: RoleContext): LiveObject | undefined {
+  if (live === undefined || "managedFields" in live) return live;
+  return "live" in live ? live.live : undefined;
+}
+
+function wasSeenRewriting({ live, ownershipChanges }: RoleContext, { manager }: ManagerEntry): boolean {
+  const changes = live !== undefined && "state" in live ? listContestedChanges(live) : (ownershipChanges ?? []);
+  return changes.some(({ between }) => between.some((other) => other.manager === manager));
+}
+
+function findRoleOfTool(entry: ManagerEntry, live: LiveObject | undefined): ConfigurableRole {
+  const { manager, subresource } = entry;
+  const typicalRole = rolesByKind[getTypicalKind(entry)];
+  if (subresource !== "") return subresource === "status" && typicalRole !== "hand" ? "controller" : typicalRole;
+  // Old versions of kubectl applied and created under the name that `kubectl rollout undo` still has.
+  if (hasManagerTrait(manager, "used-to-apply") && (ownsLastAppliedAnnotation(entry) || hasCreatedObject(toFullEntry(entry), live)))
+    return "deployer";
+  // Creating an object from a file deploys it. A replace owns only what it changed, like an edit.
+  if (writesWholeObjects(manager) && manager !== kubectlReplaceManager) return "deployer";
+  return typicalRole === "deployer" && isReconcilingItsOwnKind(entry) ? "controller" : typicalRole;
+}
+
+/** Flux and Argo CD also write finalizers and operations to their own objects, which they did not deploy by that. */
+function isReconcilingItsOwnKind(entry: ManagerEntry): boolean {
+  const { manager, operation, apiVersion, fields } = entry;
+  if (operation !== "Update" || !hasManagerTrait(manager, "reconciles-own-kinds") || !/(?:fluxcd|argoproj)\.io\//.test(apiVersion))
+    return false;
+  return fields === undefined || findDeploymentRecord({ operation, fields }) === undefined;
+}
+
+/** One shared field is common between teams that share an object, so it counts only for a name that sounds like a pipeline. */
+function looksLikeEarlierApply(context: RoleContext, manager: string, fields: FieldSet): boolean {
+  const { sharedCount, manifestCount, isLikeManifest } = measureOverlap(context, fields);
+  // The file may have grown since. An apply that only adds to a workload does not repeat its selector.
+  if (sharedCount >= 3 && hasAtOrBelow(fields, selectorPath)) return true;
+  return isLikeManifest && sharedCount * 2 >= manifestCount && (sharedCount >= 2 || isPipelineName(manager));
+}
+
+const selectorPath = fieldPath("spec", "selector");
+
+/**
+ * Whether another deployer's entry comes from deploying this manifest, in some version. A tool that only adds its own keys to a shared
+ * object does not, nor does the deployer of an object that the file only patches. Their fields are no leftovers.
+ */
+export function hasDeployedManifest(context: RoleContext, entry: ManagedFieldsEntry): boolean {
+  const { role, isGuess } = classifyManager(context, entry);
+  if (entry.subresource !== "" || role !== "deployer") return false;
+  const { applier, names, policy } = context;
+  if (findConfiguredRole(entry.manager, names) !== undefined) return true;
+  if (policy?.succeedsOtherDeployers === false) return false;
+  const { sharedCount, manifestCount, isLikeManifest } = measureOverlap(context, entry.fields);
+  // A creator may also be another team that shares the object. One that applied this manifest would be no guess.
+  if (isGuess) return entry.operation === "Update" && sharedCount >= 3;
+  if (isLikeManifest) return true;
+  // A client-side apply sends whole objects, and so did the command that created this one.
+  if (writesWholeObjects(entry.manager)) return applier?.decided === true && applier.with !== "server-side";
+  // A retirement leaves the replicas with the old entry.
+  if (equalSets(toBodyFields(entry.fields), replicasField)) return true;
+  const hasRecord = findDeploymentRecord(entry) !== undefined;
+  // An update owns only what it changed, so the entry of a deployer that adopted the object is small.
+  if (hasRecord && isVersionOfCreatedObject(context)) return true;
+  const deploysWholeObjects = hasRecord || getTypicalKind(entry) === "deployer" || isHelmManager(entry.manager);
+  // A file that has nothing but metadata, such as a Namespace, has no fields to compare.
+  return deploysWholeObjects && (policy?.succeedsOtherDeployers === true || (manifestCount === 0 && policy !== undefined));
+}
+
+/** Whether the file describes the object as a whole, as its creator did, and does not only patch it. */
+function isVersionOfCreatedObject(context: RoleContext): boolean {
+  const live = readLiveObject(context);
+  const isCreatorOfManifest = (entry: ManagedFieldsEntry): boolean =>
+    hasCreatedObject(entry, live) && measureOverlap(context, entry.fields).sharedCount >= 3;
+  return live?.managedFields.some(isCreatorOfManifest) === true;
+}
+
+const replicasField = createFieldSet(fieldPath("spec", "replicas"));
+
+interface ManifestOverlap {
+  readonly sharedCount: number;
+  readonly manifestCount: number;
+  /** The shared fields are several, or a good part of the entry. */
+  readonly isLikeManifest: boolean;
+}
+
+/** Compares the fields outside `metadata`, since unrelated writers of an object often send the same labels. */
+function measureOverlap({ object, kind }: RoleContext, fields: FieldSet): ManifestOverlap {
+  if (object === undefined || kind === undefined) return { sharedCount: 0, manifestCount: 0, isLikeManifest: false };
+  const manifestFields = getOrCompute(getBodyFieldsByKind(object), kind, () =>
+    toBodyFields(
+      computeAppliedLeafFields([object.value, mergeStringDataIntoData(object.value)], { type: kind.type, resetFields: emptySet }),
+    ),
+  );
+  return compareBodyFields(manifestFields)(toBodyFields(fields));
+}
+
+/** Memoized, because each of an entry's conflicts asks for its role. */
+const compareBodyFields = memoize((manifestFields: FieldSet) =>
+  memoize((entryFields: FieldSet): ManifestOverlap => {
+    const sharedCount = size(intersection(manifestFields, entryFields));
+    const isLikeManifest = sharedCount >= 3 || (sharedCount > 0 && sharedCount * 3 >= size(entryFields));
+    return { sharedCount, manifestCount: size(manifestFields), isLikeManifest };
+  }),
+);
+
+const getBodyFieldsByKind = memoize((_: Snapshot["object"]) => new Map<ManifestKind, FieldSet>());
+
+/** The names among these entries that `roles` could tell more about. A library's name stands for many programs, so it gets no role. */
+export function listUnknownManagers(context: RoleContext, entries: readonly ManagerEntry[]): readonly string[] {
+  const isUnknown = (entry: ManagerEntry): boolean => {
+    const { role, kind, evidence, isGuess } = classifyManager(context, entry);
+    return kind === "program" && (isGuess === true || (role === "unknown" && evidence === undefined));
+  };
+  return [...new Set(entries.filter(isUnknown).map(({ manager }) => manager))].filter(isConfigurableName);
+}
+
+/** The role and its evidence in the words of hovers and `blame`. Undefined where it would add nothing to the manager's name. */
+export function describeRole(context: RoleContext, entry: ManagerEntry): string | undefined {
+  const { role, evidence, isGuess } = classifyManager(context, entry);
+  const deployer = context.applier?.decided ? "another deployer" : "a deployer";
+  const name = { own: undefined, deployer, hand: "an edit by hand", controller: "a controller", unknown: undefined }[role];
+  const isSelfEvident = entry.subresource === "status";
+  return name && `${isGuess ? "probably " : ""}${name}${evidence === undefined || isSelfEvident ? "" : ` (${evidence})`}`;
+}

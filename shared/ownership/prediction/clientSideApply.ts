@@ -1,0 +1,261 @@
+/**
+ * What a client-side apply does: `kubectl apply` without --server-side, Argo CD by default, Helm 3. The client compares what it sent last,
+ * the manifest and the live object, and sends the difference as a patch. Field ownership is ignored. With `Replace=true` Argo CD sends the
+ * manifest as the whole object instead.
+ * Counterparts in Go: kubectl's `patcher`, Helm 3's `createPatch`.
+ */
+
+import { namespaceFieldSet, serverSetMetadata } from "../../apply/acceptedOutcome.ts";
+import { normalizeAsServerStores, normalizeCustomResourceMetadata } from "../../apply/asStored.ts";
+import { maxAnnotationBytes } from "../../apply/lastApplied.ts";
+import { restoreResetFields, withoutManagedFields } from "../../apply/liveObject.ts";
+import type { ApplyOutcome, ManagedFieldsEntry } from "../../apply/model.ts";
+import { predictUpdate } from "../../apply/predictUpdate.ts";
+import { withServerSetFields } from "../../apply/serverFields.ts";
+import { applyJsonMergePatch, createJsonMergePatch, withoutNulls } from "../../clientside/jsonMerge.ts";
+import { parseLastApplied, refuseOversizedAnnotations, withLastApplied } from "../../clientside/lastApplied.ts";
+import type { PatchResult } from "../../clientside/patching.ts";
+import { applyStrategicPatch } from "../../clientside/strategicApply.ts";
+import { createStrategicPatch } from "../../clientside/strategicDiff.ts";
+import { equalValues } from "../../fieldpath/compare.ts";
+import { difference, emptySet, fieldSetFromPaths, iteratePaths, leaves, union } from "../../fieldpath/set.ts";
+import { asMap, isList, isMap, mapValues, type Value, type ValueMap, withEntry } from "../../fieldpath/value.ts";
+import { readReleaseAnnotations } from "../../manifest/helmMetadata.ts";
+import { isBuiltInKind } from "../../schema/bundled.ts";
+import { extractItems, removeItems } from "../../typed/remove.ts";
+import { computeFieldSet } from "../../typed/toFieldSet.ts";
+import { memoize } from "../../util/collections.ts";
+import { compareLiveValueWithDefault, wasSentEmpty } from "../model/defaults.ts";
+import { copyFieldsFromLive, listIgnoredPaths } from "../model/ignoredFields.ts";
+import { mergeStringDataIntoData, readMaskedByteLength } from "../model/secrets.ts";
+import type { Applier, LiveObject, ManagerNameSettings, Snapshot } from "../model/snapshot.ts";
+import { getTrackingLabelManager, isMetadataAddedByManager } from "../owners/deployers.ts";
+import { findKnownManager, getManagerDisplayName } from "../owners/managers.ts";
+import { findAppliersManagedFieldsEntry, readLastAppliedObject } from "../owners/owners.ts";
+import { dropsUnknownFields, findValidationErrors, getValidationErrorPath } from "./schemaProblems.ts";
+import { addTrackingMetadata, getSentObject } from "./sentObject.ts";
+
+/** Predicts the result of a client-side apply. It never conflicts, and no request is sent if the client cannot build the patch. */
+export function applyClientSide(snapshot: Snapshot, live: LiveObject): ApplyOutcome {
+  const { object, kind } = snapshot;
+  const liveObject = asMap(withoutManagedFields(live.object));
+  const isBuiltIn = isBuiltInKind(object);
+  const patchResult = buildWrittenObject(snapshot, live, liveObject);
+  if ("problem" in patchResult) {
+    const { message, isUnpredictable, path } = patchResult.problem;
+    return isUnpredictable ? { verdict: "undecided", reasons: [message], conflicts: [] } : { verdict: "refused", code: 400, message, path };
+  }
+  const unknownFieldErrors = dropsUnknownFields(snapshot) ? findValidationErrors(snapshot).filter(({ kind }) => kind === "undeclared") : [];
+  const withoutUnknownFields =
+    unknownFieldErrors.length === 0
+      ? patchResult.value
+      : removeItems(patchResult.value, fieldSetFromPaths(unknownFieldErrors.map(getValidationErrorPath)), kind.type);
+  const normalizedObject = (isBuiltIn ? normalizeAsServerStores : normalizeCustomResourceMetadata)(
+    withoutUnknownFields,
+    liveObject,
+    kind.type,
+  );
+  // A cluster-scoped object gets no namespace, even if the file sets one.
+  const writtenObject = restoreResetFields(
+    normalizedObject,
+    liveObject,
+    union(union(serverSetMetadata, namespaceFieldSet), kind.resetFields),
+  );
+  const storedObject = withServerSetFields(writtenObject, liveObject);
+  const update = {
+    live,
+    object: writtenObject,
+    type: kind.type,
+    manager: getUpdateManager(snapshot),
+    subresource: "",
+    resetFields: kind.resetFields,
+  };
+  let managedFields: readonly ManagedFieldsEntry[] | undefined;
+  return {
+    verdict: "accepted",
+    created: false,
+    unchanged: equalValues(storedObject, liveObject),
+    object: storedObject,
+    // Lazy, because validation reads only the object.
+    get managedFields() {
+      managedFields ??= predictUpdate(update);
+      return managedFields;
+    },
+  };
+}
+
+/** The field manager that the server records for the applier's patch or replace. */
+export function getUpdateManager({ applier, policy }: Pick<Snapshot, "applier" | "policy">): string {
+  if (!applier.decided) return "";
+  return applier.with === "replace" ? (policy?.replaceManager ?? applier.manager) : applier.manager;
+}
+
+/** The patched live object, or the manifest itself for a replace. */
+function buildWrittenObject(snapshot: Snapshot, live: LiveObject, liveObject: ValueMap): PatchResult {
+  const { object, kind, applier } = snapshot;
+  const isBuiltIn = isBuiltInKind(object);
+  if (applier.decided && applier.with === "replace") {
+    const sentObject = addTrackingMetadata(
+      getSentObject(snapshot),
+      { manager: applier.manager, fields: computeFieldSet(liveObject, kind.type) },
+      liveObject,
+      snapshot.policy,
+    );
+    return { value: asMap(isBuiltIn ? sentObject : withoutNulls(sentObject)) };
+  }
+  const patch = computeClientPatch(snapshot, live);
+  if ("problem" in patch) return patch;
+  return isBuiltIn ? applyStrategicPatch(liveObject, patch.value, kind.type) : { value: applyJsonMergePatch(liveObject, patch.value) };
+}
+
+/** Computes the patch that a client-side apply sends (empty if nothing differs), or the problem that prevents it. */
+export function computeClientPatch(snapshot: Snapshot, live: LiveObject): PatchResult {
+  const { object, kind, applier } = snapshot;
+  const isHelm = applier.decided && applier.with === "helm3";
+  const isBuiltIn = isBuiltInKind(object);
+  const current = asMap(withoutManagedFields(live.object));
+  const original = readLastSentManifest(snapshot) ?? new Map<string, Value>();
+  // The stored release lacks the tracking labels that Helm adds to the request.
+  const trackingSource = isHelm ? current : original;
+  const previousOwnership = {
+    manager: applier.decided ? getTrackingLabelManager(applier) : "",
+    fields: computeFieldSet(trackingSource, kind.type),
+  };
+  const sentObject = addTrackingMetadata(getSentObject(snapshot), previousOwnership, trackingSource, snapshot.policy);
+  const modified = asMap(isHelm ? sentObject : withLastApplied(sentObject));
+  if (!isHelm && parseLastApplied(live.object).problem !== undefined)
+    return { problem: { path: [], message: isBuiltIn ? "invalid JSON document" : "Invalid JSON Document" } };
+  if (isBuiltIn) return createStrategicPatch({ original, modified, current }, kind.type);
+  // For a custom resource, Helm 3 sends the diff between releases and ignores the live object.
+  if (isHelm && !snapshot.policy?.correctsDrift && !isAdoptedByInstall(snapshot, live))
+    return createJsonMergePatch({ original, modified, current: original });
+  // With drift correction, the patch is computed against the live object, except for the fields that the deployer ignores.
+  const comparisonBase = isHelm
+    ? asMap(copyFieldsFromLive(current, original, fieldSetFromPaths(listIgnoredPaths(snapshot)), kind.type))
+    : current;
+  return createJsonMergePatch({ original, modified, current: comparisonBase });
+}
+
+/**
+ * Whether a first install takes the object over. Helm then compares a custom resource with the live one too.
+ * Counterpart in Go: `UpdateThreeWayMerge` in `performInstall`.
+ */
+function isAdoptedByInstall({ policy, released, releaseHistory = "none" }: Snapshot, live: LiveObject): boolean {
+  const mayBeInstall = released === undefined && releaseHistory === "none";
+  return mayBeInstall && policy?.release?.skipsOwnershipCheck === true && readReleaseAnnotations(live.object) === undefined;
+}
+
+/**
+ * The last-applied configuration, if any. kubectl and Argo CD store it in an annotation, Helm in its release. Without the release it is
+ * approximated by the current values of the fields that Helm owns, minus possible server defaults, so fields that other managers have since
+ * taken are missing.
+ */
+export const readLastSentManifest: (snapshot: Snapshot) => ValueMap | undefined = memoize((snapshot) => {
+  const { applier, live, kind, object, released, likelyReleased } = snapshot;
+  if (!applier.decided || live.state !== "live") return undefined;
+  if (applier.with !== "helm3") return readLastAppliedObject(live.live);
+  if (released !== undefined) return asMap(getSentObject({ ...snapshot, object: { ...object, value: released } }));
+  const helmEntry = findAppliersManagedFieldsEntry(snapshot);
+  const isBuiltIn = isBuiltInKind(object);
+  const liveValue = withoutManagedFields(live.live.object);
+  const manifest = asMap(
+    getSentObject(likelyReleased === undefined ? snapshot : { ...snapshot, object: { ...object, value: likelyReleased } }),
+  );
+  // Helm takes the new manifest of an object that it adopts for the old one, and so deletes nothing.
+  if (!isBuiltIn && helmEntry === undefined && readReleaseAnnotations(liveValue) === undefined) return asMap(getSentObject(snapshot));
+  const estimate = (found: ValueMap, recorded: Value): ValueMap =>
+    estimateLastSentManifest(manifest, { found, recorded: asMap(recorded), live: asMap(liveValue) });
+  // Another Helm client made the release. A custom resource's patch is computed from the last manifest alone, so it cannot be left out.
+  if (helmEntry === undefined) return isBuiltIn ? undefined : estimate(new Map(), liveValue);
+  const likelySentPaths = [...iteratePaths(leaves(helmEntry.fields))].filter(
+    (path) =>
+      isMetadataAddedByManager(getTrackingLabelManager(applier), path) ||
+      wasSentEmpty(snapshot, path) ||
+      compareLiveValueWithDefault(snapshot, path) === "other",
+  );
+  // Helm's entry lacks a field that another manager has taken, although the release still has it.
+  const storedManifest = mergeStringDataIntoData(manifest);
+  const takenFields =
+    likelyReleased === undefined ? emptySet : difference(leaves(computeFieldSet(storedManifest, kind.type)), helmEntry.fields);
+  const liveValues = extractItems(liveValue, union(fieldSetFromPaths(likelySentPaths), takenFields), kind.type, true);
+  const likelySentValues = asMap(copyFieldsFromLive(liveValues, storedManifest, takenFields, kind.type));
+  return isBuiltIn
+    ? withoutKeysOfStringData(likelySentValues, manifest)
+    : estimate(likelySentValues, extractItems(liveValue, leaves(helmEntry.fields), kind.type, true));
+});
+
+/** Helm owns under `data` what it sent as `stringData`. A release with `data` would make a chart without it delete every key. */
+function withoutKeysOfStringData(estimate: ValueMap, manifest: ValueMap): ValueMap {
+  const stringData = manifest.get("stringData");
+  if (!isMap(stringData) || !estimate.has("data")) return estimate;
+  const data = mapValues(asMap(estimate.get("data")), (value, key) => (stringData.has(key) ? undefined : value));
+  return withEntry(estimate, "data", data.size > 0 ? data : undefined);
+}
+
+/**
+ * For a custom resource, Helm 3 sends only what changed in the chart. A live field that Helm does not own has since been set by another
+ * manager. Until the release is read, assume that it had the value of `manifest` for such a field.
+ */
+function estimateLastSentManifest(
+  manifest: ValueMap,
+  { found, recorded, live }: Record<"found" | "recorded" | "live", ValueMap>,
+): ValueMap {
+  const estimatedLastSent = new Map(found);
+  for (const [key, value] of manifest) {
+    const [helmOwnedValue, liveValue] = [recorded.get(key), live.get(key)];
+    if (liveValue === undefined) continue;
+    if (helmOwnedValue !== undefined && equalValues(helmOwnedValue, liveValue)) estimatedLastSent.set(key, liveValue);
+    else if (!isMap(value) || !isMap(liveValue)) estimatedLastSent.set(key, value);
+    else
+      estimatedLastSent.set(
+        key,
+        estimateLastSentManifest(value, { found: asMap(found.get(key)), recorded: asMap(helmOwnedValue), live: liveValue }),
+      );
+  }
+  return estimatedLastSent;
+}
+
+/** The server's error if the last-applied annotation exceeds the size limit, otherwise undefined. */
+export const findAnnotationSizeError: (snapshot: Snapshot) => string | undefined = memoize((snapshot) => {
+  const { applier } = snapshot;
+  if (!applier.decided || applier.with === "helm3" || applier.with === "replace") return undefined;
+  const sentObject = padMaskedSecretValues(getSentObject(snapshot));
+  // A character takes at most six bytes in JSON, and three more if it is in an annotation, which counts by itself too.
+  const isSurelyWithinLimit = countCharacters(sentObject) * 9 <= maxAnnotationBytes;
+  return isSurelyWithinLimit ? undefined : refuseOversizedAnnotations(withLastApplied(sentObject));
+});
+
+/** Replaces the mask tokens in a Secret's `data` and `stringData` with filler of the length of the values that they hide. */
+function padMaskedSecretValues(object: Value): Value {
+  if (!isMap(object) || object.get("kind") !== "Secret") return object;
+  const pad = (value: Value, key: string): Value => {
+    const byteCount = typeof value === "string" ? readMaskedByteLength(value) : undefined;
+    if (byteCount === undefined) return value;
+    return "x".repeat(Math.min(key === "data" ? Math.ceil(byteCount / 3) * 4 : byteCount, maxAnnotationBytes));
+  };
+  return mapValues(object, (values, key) =>
+    (key === "data" || key === "stringData") && isMap(values) ? mapValues(values, (value) => pad(value, key)) : values,
+  );
+}
+
+/** The characters of a value's keys and strings, plus three for each value to allow for punctuation and numbers. */
+function countCharacters(value: Value): number {
+  let count = typeof value === "string" ? 3 + value.length : 3;
+  if (isMap(value)) for (const [key, child] of value) count += 1 + key.length + countCharacters(child);
+  else if (isList(value)) for (const item of value) count += countCharacters(item);
+  return count;
+}
+
+/** The name of the client that computes the patch: "kubectl apply", "Argo CD", "Helm 3". */
+export function getClientSideToolName(applier: Applier, nameSettings: Pick<ManagerNameSettings, "aliases">): string {
+  if (!applier.decided || applier.with === "helm3") return "Helm 3";
+  const identity = { manager: applier.manager, operation: "Update", apiVersion: "", subresource: "" } as const;
+  return findKnownManager(identity)?.kind === "deployer" || applier.with === "replace"
+    ? getManagerDisplayName(identity, nameSettings)
+    : "kubectl apply";
+}
+
+/** The option, or the replacement tool, that switches this client to server-side apply. */
+export function getServerSideOptionName({ applier, policy }: Pick<Snapshot, "applier" | "policy">): string {
+  return policy?.advice?.serverSideOption ?? (applier.decided && applier.with === "helm3" ? "Helm 4" : "--server-side");
+}

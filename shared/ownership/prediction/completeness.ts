@@ -1,0 +1,118 @@
+/** Which previously applied fields a manifest lacks, and whether the manifest is everything that its field manager applies. */
+
+import { kubectlManager } from "../../apply/lastApplied.ts";
+import type { ManagedFieldsEntry } from "../../apply/model.ts";
+import { stripMeta } from "../../apply/stripMeta.ts";
+import type { FieldPath } from "../../fieldpath/pathElement.ts";
+import { difference, emptySet, type FieldSet, hasAtOrBelow, iteratePaths, leaves, union } from "../../fieldpath/set.ts";
+import type { Value } from "../../fieldpath/value.ts";
+import { containsPlaceholder, hasPlaceholderAtOrBelow } from "../../manifest/placeholders.ts";
+import { valueAtPath } from "../../typed/atPath.ts";
+import { computeFieldSet } from "../../typed/toFieldSet.ts";
+import { memoize } from "../../util/collections.ts";
+import { compareLiveValueWithDefault, wasSentEmpty } from "../model/defaults.ts";
+import { renameStringDataToData } from "../model/secrets.ts";
+import type { Snapshot } from "../model/snapshot.ts";
+import { getTrackingLabelManager, isMetadataAddedByManager } from "../owners/deployers.ts";
+import { forcesConflicts } from "../owners/managers.ts";
+import { computeAppliedLeafFields, findAppliersManagedFieldsEntry } from "../owners/owners.ts";
+import { classifyManager } from "../owners/roles.ts";
+import { readLastSentManifest } from "./clientSideApply.ts";
+
+/**
+ * The fields that the applier sent last time, from its managedFields entry. A client-side entry also holds defaults, so the last-applied
+ * configuration is used instead. For a replace, all managers' fields count except those of controllers, which restore theirs.
+ */
+export function findPreviouslySentFields(snapshot: Snapshot): Pick<ManagedFieldsEntry, "manager" | "fields"> | undefined {
+  const { applier, kind, live } = snapshot;
+  if (applier.decided && applier.with === "replace") {
+    const nonControllerEntries =
+      live.state === "live" ? live.live.managedFields.filter((owner) => classifyManager(snapshot, owner).kind !== "controller") : [];
+    return { manager: applier.manager, fields: nonControllerEntries.reduce((set, { fields }) => union(set, fields), emptySet) };
+  }
+  if (!applier.decided || applier.with === "server-side") return findAppliersManagedFieldsEntry(snapshot);
+  const lastSentObject = readLastSentManifest(snapshot);
+  return lastSentObject && { manager: getTrackingLabelManager(applier), fields: computeAppliedLeafFields([lastSentObject], kind) };
+}
+
+/**
+ * Lists the leaf fields that a manager owns but the manifest lacks. Empty maps are excluded, because deployers write some that appear in no
+ * file.
+ */
+export function listOwnedPathsNotInManifest(
+  snapshot: Snapshot,
+  ownerEntry: Pick<ManagedFieldsEntry, "manager" | "fields">,
+): readonly FieldPath[] {
+  const manifestFields = getManifestFields(snapshot);
+  return [...iteratePaths(leaves(difference(ownerEntry.fields, manifestFields)))].filter(
+    (path) =>
+      !isMetadataAddedByManager(ownerEntry.manager, path, snapshot.policy) &&
+      !hasAtOrBelow(manifestFields, path) &&
+      !isAtOrBelowPlaceholder(snapshot, path) &&
+      !wasSentEmpty(snapshot, path),
+  );
+}
+
+const getManifestFields = memoize((snapshot: Snapshot) =>
+  addSecretDataPaths(snapshot, stripMeta(computeFieldSet(snapshot.object.value, snapshot.kind.type))),
+);
+
+/** Lists a Secret's stringData fields under data too, because some deployers convert them before applying. */
+function addSecretDataPaths({ object }: Snapshot, set: FieldSet): FieldSet {
+  return object.kind === "Secret" ? union(set, renameStringDataToData(set)) : set;
+}
+
+/**
+ * Whether the manifest is everything that its field manager applies. `unknown` means that the manager owns fields that the file lacks,
+ * which may come from a generator or patch that is not visible here.
+ */
+export const getManifestCompleteness: (snapshot: Snapshot) => "complete" | "partial" | "unknown" = memoize((snapshot) => {
+  const { applier, kind, earlier, object } = snapshot;
+  if (!applier.decided) return "complete";
+  if (applier.partial !== undefined) return applier.partial ? "partial" : "complete";
+  if (!applier.inferred || applier.with !== "server-side") return "complete";
+  const isSentAsWritten = applier.manager === kubectlManager || (snapshot.policy?.hasKnownConfig && snapshot.rendered === undefined);
+  if (isSentAsWritten && !containsPlaceholder(object)) return "complete";
+  // A placeholder in a rendered chart is a generated value, and not a sign of a later templating step.
+  const isFullyRendered = snapshot.rendered !== undefined || !containsPlaceholder(object);
+  if (snapshot.policy?.release !== undefined && forcesConflicts(applier.manager, applier.with) !== true && isFullyRendered)
+    return "complete";
+  const previouslySent = findPreviouslySentFields(snapshot);
+  const unexplainedPaths =
+    previouslySent === undefined ? [] : listOwnedPathsNotInManifest(snapshot, previouslySent).filter(createExternalFieldFilter(snapshot));
+  if (unexplainedPaths.length === 0) return "complete";
+  // A missing field does not suggest a partial manifest if the user removed it in this editor session, or if it has its default value,
+  // which some tools send explicitly.
+  const earlierManifestFields = addSecretDataPaths(snapshot, getCachedLeafFields(earlier?.() ?? noManifests)(kind));
+  return unexplainedPaths.some(
+    (path) => !hasAtOrBelow(earlierManifestFields, path) && compareLiveValueWithDefault(snapshot, path) !== "default",
+  )
+    ? "unknown"
+    : "complete";
+});
+
+/**
+ * Returns a predicate for whether a field could be added to the object outside the workspace's files. For a rendered object there are only
+ * two such cases: pipelines add labels and annotations, and a reconciler whose configuration is not in the workspace may patch any field.
+ */
+function createExternalFieldFilter({ rendered, applier, object }: Snapshot): (path: FieldPath) => boolean {
+  if (rendered === undefined || !applier.decided || containsPlaceholder(object)) return () => true;
+  if (forcesConflicts(applier.manager, applier.with) === true) return () => rendered === "alone";
+  return (path) => path.some((element) => element.kind === "field" && element.name === "metadata");
+}
+
+const noManifests: readonly Value[] = [];
+/** Cached because the other manifests are slow to process and do not change while the user types. */
+const getCachedLeafFields = memoize((manifests: readonly Value[]) =>
+  memoize((kind: Snapshot["kind"]) => computeAppliedLeafFields(manifests, kind)),
+);
+
+/** Whether the field or an ancestor is a placeholder that is substituted before the apply. */
+function isAtOrBelowPlaceholder({ object, kind }: Snapshot, path: FieldPath): boolean {
+  return path.some((_, i) => {
+    const ancestorPath = path.slice(0, i + 1);
+    return (
+      typeof valueAtPath(object.value, ancestorPath, kind.type) === "string" && hasPlaceholderAtOrBelow(object, ancestorPath, kind.type)
+    );
+  });
+}

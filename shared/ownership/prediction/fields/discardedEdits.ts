@@ -1,0 +1,104 @@
+/**
+ * Finds the edits of a manifest that never arrive, because an ignore rule makes the deployer send the live value instead.
+ * Such a field usually differs without any edit, and the last-applied annotation may hold an older live value. So an edit needs evidence.
+ */
+import { equalValues, isSatisfiedByLive } from "../../../fieldpath/compare.ts";
+import { type FieldPath, isAtOrBelow } from "../../../fieldpath/pathElement.ts";
+import { printPath } from "../../../fieldpath/printPath.ts";
+import { has, iteratePaths } from "../../../fieldpath/set.ts";
+import { isList, stringAt, type Value } from "../../../fieldpath/value.ts";
+import { hasPlaceholderAtOrBelow } from "../../../manifest/placeholders.ts";
+import { valueAtPath } from "../../../typed/atPath.ts";
+import { findIgnoredField, findListsWithLostEdits, listIgnoredPaths } from "../../model/ignoredFields.ts";
+import { isSimulated, type LiveObject, type Snapshot } from "../../model/snapshot.ts";
+import { isMetadataAddedByManager } from "../../owners/deployers.ts";
+import { computeAppliedLeafFields, findAtomicAncestor, isEntryOfApplier, readLastAppliedObject } from "../../owners/owners.ts";
+import { compareCollections, explainEquivalentValues, type FieldValueChange } from "../../wording/changeText.ts";
+import { listEarlierValues, listRecentManifests, showsRecentEdits } from "../history/earlierVersions.ts";
+import type { FieldConflict } from "../predict.ts";
+import { findUnknownInputAffecting } from "../unknownInputs.ts";
+
+export interface DiscardedEdit extends FieldValueChange, Pick<FieldConflict, "managers"> {
+  /** False if the difference may be only the one that the rule is meant to hide. */
+  readonly isProven: boolean;
+}
+
+export function listDiscardedEdits(snapshot: Snapshot): readonly DiscardedEdit[] {
+  const { live, object, kind, applier, policy } = snapshot;
+  if (live.state !== "live" || live.stale !== undefined) return [];
+  return listKeptFields(snapshot, live.live).flatMap((path) => {
+    const [liveValue, sent] = [live.live.object, object.value].map((value) => valueAtPath(value, path, kind.type));
+    const change = { path, live: liveValue, sent };
+    if ((sent !== undefined && isSatisfiedByLive(sent, liveValue)) || explainEquivalentValues(snapshot, change) !== undefined) return [];
+    // The deployer writes its tracking metadata itself, so its absence from the file is no edit.
+    if (sent === undefined && applier.decided && isMetadataAddedByManager(applier.manager, path, policy)) return [];
+    if (hasPlaceholderAtOrBelow(object, path, kind.type) || findUnknownInputAffecting(snapshot, path) !== undefined) return [];
+    const owners = live.live.managedFields.filter(({ fields }) => has(fields, findAtomicAncestor(kind.type, path) ?? path));
+    const managers = owners.filter((owner) => !isEntryOfApplier(snapshot, owner));
+    // Removing a field that another manager owns is how one leaves it to them.
+    if (sent === undefined && managers.length > 0) return [];
+    const evidence = weighEvidence(snapshot, live.live, change, owners.length > 0 && managers.length === 0);
+    return evidence === "none" ? [] : { ...change, managers, isProven: evidence === "proven" };
+  });
+}
+
+/** The leaves at which the deployer sends the live value, except in the lists that `findListsWithLostEdits` reports as a whole. */
+function listKeptFields(snapshot: Snapshot, live: LiveObject): readonly FieldPath[] {
+  const keptPaths = snapshot.policy?.ignore?.liveValuePatchType === "none" ? [] : listIgnoredPaths(snapshot);
+  if (keptPaths.length === 0) return [];
+  const { object, kind } = snapshot;
+  const leaves = [...iteratePaths(computeAppliedLeafFields([object.value, readLastAppliedObject(live) ?? object.value], kind))];
+  const paths = [
+    ...leaves.filter((leaf) => findIgnoredField(snapshot, leaf) !== undefined),
+    ...keptPaths.filter((path) => findAtomicAncestor(kind.type, path) !== undefined),
+  ];
+  const reportedLists = findListsWithLostEdits(snapshot);
+  const isOwnField = (path: FieldPath): boolean =>
+    keptPaths.some((keptPath) => isAtOrBelow(path, keptPath)) && !reportedLists.some((list) => isAtOrBelow(path, list.path));
+  return [...new Map(paths.map((path) => [printPath(path), path])).values()].slice(0, maxFields).filter(isOwnField);
+}
+
+const maxFields = 1_000;
+
+function weighEvidence(
+  snapshot: Snapshot,
+  liveObject: LiveObject,
+  { path, live, sent }: FieldValueChange,
+  isOnlyAppliers: boolean,
+): "proven" | "possible" | "none" {
+  const { applier, kind, earlier, committed } = snapshot;
+  const isEditOf = (manifest: Value | undefined): boolean =>
+    manifest !== undefined && !equalValues(valueAtPath(manifest, path, kind.type) ?? null, sent ?? null);
+  if (isEditOf(earlier?.()[0]) || isEditOf(listRecentManifests(committed?.())[0])) return "proven";
+  const lastApplied = applier.decided && applier.with === "client-side" ? readLastAppliedObject(liveObject) : undefined;
+  if (lastApplied !== undefined && !isEditOf(lastApplied)) return "none";
+  if (isAsCreated(snapshot, liveObject) && (lastApplied !== undefined || sent !== undefined)) return "proven";
+  if (sent === undefined) return "none";
+  const history = listEarlierValues(snapshot, path);
+  if (live !== undefined && history.some((value) => equalValues(value, live))) return "proven";
+  // A deployer also becomes the only owner of a value when it takes over kubectl's fields.
+  if (isOnlyAppliers) return showsRecentEdits(committed?.()) && history.every((value) => equalValues(value, sent)) ? "none" : "proven";
+  const changes = compareCollections(live, sent);
+  const dropsItemKeys = changes?.lacks.length === 0 && changes.reducedItems.some((item) => item.sent.size < item.live.size);
+  const changesItems = changes !== undefined && (changes.addedNames.length + changes.changeDescriptions.length > 0 || dropsItemKeys);
+  if (live !== undefined && !changesItems) return "none";
+  return changeDifferentItems(lastApplied && valueAtPath(lastApplied, path, kind.type), live, sent) ? "proven" : "possible";
+}
+
+/** Whether the applier's record of the object is still that of its creation, which no ignore rule touches. */
+function isAsCreated(snapshot: Snapshot, { object, managedFields }: LiveObject): boolean {
+  if (isSimulated(snapshot.live)) return true;
+  const [createdAt, { applier }] = [stringAt(object, "metadata", "creationTimestamp"), snapshot];
+  const ownEntries = managedFields.filter((entry) => isEntryOfApplier(snapshot, entry));
+  const keepsManifest = applier.decided && applier.with === "client-side" && ownEntries.length > 0;
+  return keepsManifest && createdAt !== undefined && ownEntries.every(({ time }) => time === createdAt);
+}
+
+/** Whether the cluster and the file both changed the last applied list, and not just in the same items. */
+function changeDifferentItems(base: Value | undefined, live: Value | undefined, sent: Value): boolean {
+  if (!isList(base) || !isList(live) || !isList(sent) || equalValues(base, live) || base.length > maxFields) return false;
+  const [lostInCluster = [], lostInFile = []] = [live, sent].map((items) =>
+    base.filter((item) => !items.some((other) => equalValues(item, other))),
+  );
+  return lostInCluster.length === 0 || !equalValues(lostInCluster, lostInFile);
+}

@@ -1,0 +1,139 @@
+/**
+ * An ignore rule for a field manager covers the whole of each atomic list that the manager has changed. This separates the manager's
+ * changes of such a list from the user's, by the version of the list that is closest to the live one.
+ */
+import type { ManagedFieldsEntry } from "../../../apply/model.ts";
+import { equalValues } from "../../../fieldpath/compare.ts";
+import type { FieldPath } from "../../../fieldpath/pathElement.ts";
+import { has } from "../../../fieldpath/set.ts";
+import { isList, isMap, stringAt, type Value, type ValueList } from "../../../fieldpath/value.ts";
+import { valueAtPath } from "../../../typed/atPath.ts";
+import type { Snapshot } from "../../model/snapshot.ts";
+import { isEntryOfApplier, readLastAppliedObject } from "../../owners/owners.ts";
+import { listEarlierValues, showsRecentEdits } from "../history/earlierVersions.ts";
+
+export interface ListIgnoredForManager {
+  /** The entries for whose sake the list is ignored. */
+  readonly managers: readonly ManagedFieldsEntry[];
+  /** Whether the file has an edit of the list. `possible`: it differs, and no earlier version tells by whose change. */
+  readonly edit: "proven" | "possible" | "none";
+  /** The index of the file's first item that differs from the closest version, or from the live list. */
+  readonly editedIndex: number;
+  /** jq paths for what the managers have changed. Empty if that cannot be told from the user's changes, or cannot be selected. */
+  readonly narrowerPaths: readonly string[];
+}
+
+/** Undefined unless the field is a list that a rule for a manager covers. */
+export function findListIgnoredForManager(snapshot: Snapshot, path: FieldPath): ListIgnoredForManager | undefined {
+  const { live, object, kind, policy, applier, committed } = snapshot;
+  const ignoredNames = policy?.ignore?.rules.flatMap((rule) => rule.managers) ?? [];
+  if (live.state !== "live" || ignoredNames.length === 0) return undefined;
+  const managers = live.live.managedFields.filter(
+    (entry) => ignoredNames.includes(entry.manager) && has(entry.fields, path) && !isEntryOfApplier(snapshot, entry),
+  );
+  const [liveList, sent] = [live.live.object, object.value].map((value) => valueAtPath(value, path, kind.type));
+  if (managers.length === 0 || !isList(liveList) || !isList(sent)) return undefined;
+  const compareWithLive = (list: ValueList): readonly Change[] => listChanges(list, liveList, toJqPath(path));
+  const sentChanges = compareWithLive(sent);
+  if (countEdits(sentChanges) === 0) return { managers, edit: "none", editedIndex: 0, narrowerPaths: [] };
+
+  const lastApplied = applier.decided && applier.with === "client-side" ? readLastAppliedObject(live.live) : undefined;
+  const versions = lastApplied === undefined ? listEarlierValues(snapshot, path) : [valueAtPath(lastApplied, path, kind.type)];
+  const [base] = versions
+    .filter(isList)
+    .map((list) => ({ list, changes: compareWithLive(list) }))
+    .filter(({ changes }) => countEdits(changes) < countEdits(sentChanges))
+    .toSorted((a, b) => countEdits(a.changes) - countEdits(b.changes));
+  const knownKeys = managers.flatMap(({ manager }) => writtenKeysByManager.get(manager) ?? []);
+  const knownPaths = listPathsOfKeys(liveList, knownKeys, toJqPath(path));
+  const comparedList = base?.list ?? liveList;
+  const editedIndex = sent.slice(0, maxItems).findIndex((item) => !comparedList.some((other) => equalValues(item, other)));
+  const narrowerPaths = selectPaths([...knownPaths, ...(base?.changes ?? []).map(({ jqPath }) => jqPath)]);
+  const hasHistory = lastApplied !== undefined || showsRecentEdits(committed?.());
+  const edit = base !== undefined ? "proven" : hasHistory ? "none" : weighWithoutHistory(sentChanges, knownPaths);
+  return { managers, edit, editedIndex: Math.max(editedIndex, 0), narrowerPaths };
+}
+
+/** The only keys that a manager is known to change in the items of a list. */
+const writtenKeysByManager: ReadonlyMap<string, readonly string[]> = new Map([["rollouts-controller", ["weight"]]]);
+
+/** Controllers add and change items, but seldom just drop one. `knownPaths`: the values that the manager changes, if that is known. */
+function weighWithoutHistory(changes: readonly Change[], knownPaths: readonly string[]): ListIgnoredForManager["edit"] {
+  const kinds = new Set(changes.flatMap(({ kind, jqPath = "" }) => (knownPaths.includes(jqPath) ? [] : kind)));
+  const isEdited = kinds.has("lostItem") || kinds.has("value");
+  if (knownPaths.length > 0) return isEdited ? "proven" : kinds.has("addedItem") ? "possible" : "none";
+  if (kinds.has("lostItem") && !kinds.has("addedItem")) return "proven";
+  return isEdited ? "possible" : "none";
+}
+
+function listPathsOfKeys(value: Value, keys: readonly string[], jqPath: string | undefined): readonly string[] {
+  if (jqPath === undefined || keys.length === 0) return [];
+  if (isList(value)) return [...new Set(value.slice(0, maxItems).flatMap((item) => listPathsOfKeys(item, keys, `${jqPath}[]`)))];
+  return [...(isMap(value) ? value : [])].flatMap(([key, child]) =>
+    keys.includes(key) ? (appendKey(jqPath, key) ?? []) : listPathsOfKeys(child, keys, appendKey(jqPath, key)),
+  );
+}
+
+/** How the live list differs from a version of the file's. `jqPath` is undefined if no expression selects the place. */
+interface Change {
+  readonly kind: "value" | "addedField" | "addedItem" | "lostItem";
+  readonly jqPath: string | undefined;
+}
+
+/** A field that only the cluster has may be a default, or one that the user has left to its owner. */
+function countEdits(changes: readonly Change[]): number {
+  return changes.filter(({ kind }) => kind !== "addedField").length;
+}
+
+const [maxItems, maxSelectors] = [500, 3];
+
+/** A rule that misses one of the changes would not hold. */
+function selectPaths(changedPaths: readonly (string | undefined)[]): readonly string[] {
+  const jqPaths = [...new Set(changedPaths)];
+  return jqPaths.length <= maxSelectors && jqPaths.every((jqPath) => jqPath !== undefined) ? jqPaths : [];
+}
+
+function listChanges(written: Value | undefined, live: Value | undefined, jqPath: string | undefined): readonly Change[] {
+  if (isList(written) && isList(live)) return listItemChanges(written, live, jqPath);
+  if (isMap(written) && isMap(live))
+    return [...new Set([...written.keys(), ...live.keys()])].flatMap((key) =>
+      listChanges(written.get(key), live.get(key), appendKey(jqPath, key)),
+    );
+  return equalValues(written ?? null, live ?? null) ? [] : [{ kind: written === undefined ? "addedField" : "value", jqPath }];
+}
+
+/** Pairs equal items first, then namesakes, then the remaining items without a name in their order. */
+function listItemChanges(written: ValueList, live: ValueList, jqPath: string | undefined): readonly Change[] {
+  const unpairedLiveItems = live.slice(0, maxItems);
+  const take = (matches: (liveItem: Value) => boolean): Value | undefined => {
+    const index = unpairedLiveItems.findIndex(matches);
+    return index < 0 ? undefined : unpairedLiveItems.splice(index, 1)[0];
+  };
+  const changedItems = written.slice(0, maxItems).filter((item) => take((liveItem) => equalValues(item, liveItem)) === undefined);
+  const changes = changedItems.flatMap((item): readonly Change[] => {
+    const liveItem = take((other) => isMap(item) && isMap(other) && toJqCondition(item) === toJqCondition(other));
+    return liveItem === undefined ? [{ kind: "lostItem", jqPath: undefined }] : listChanges(item, liveItem, jqPath && `${jqPath}[]`);
+  });
+  const additions = unpairedLiveItems.map((item): Change => {
+    const condition = toJqCondition(item);
+    return { kind: "addedItem", jqPath: jqPath && condition && `${jqPath}[] | select(${condition})` };
+  });
+  return [...changes, ...additions];
+}
+
+function toJqCondition(item: Value): string | undefined {
+  const key = ["name", "key"].find((candidate) => /^[\w./-]{1,100}$/.test(stringAt(item, candidate) ?? ""));
+  return key && `.${key} == "${stringAt(item, key)}"`;
+}
+
+function toJqPath(path: FieldPath): string | undefined {
+  return path.reduce<string | undefined>(
+    (jqPath, element) => (element.kind === "field" ? appendKey(jqPath, element.name) : jqPath && `${jqPath}[]`),
+    "",
+  );
+}
+
+function appendKey(jqPath: string | undefined, key: string): string | undefined {
+  if (jqPath === undefined || !/^[\w./-]{1,100}$/.test(key)) return undefined;
+  return /^[A-Za-z_]\w*$/.test(key) ? `${jqPath}.${key}` : `${jqPath}."${key}"`;
+}

@@ -1,0 +1,208 @@
+/**
+ * Finds what the live object has, and the same file would not create on an empty cluster. Each such field belongs to the role of its
+ * managers. Those of a controller or an unknown manager are no leftovers, nor are defaults, and values that no manager owns, such as those
+ * of admission.
+ * Invariant: a leftover's fate comes from the predicted object and from all of its managers, so a field that stays is never called deleted.
+ */
+
+import type { ManagedFieldsEntry } from "../../../apply/model.ts";
+import { endsInMergeKey, type FieldPath, field } from "../../../fieldpath/pathElement.ts";
+import { printPath } from "../../../fieldpath/printPath.ts";
+import { has, hasAtOrBelow, iteratePaths, leaves, recursiveDifference } from "../../../fieldpath/set.ts";
+import { isCollection, isList, type Value } from "../../../fieldpath/value.ts";
+import { findExistingPathPrefix, valueAtPath } from "../../../typed/atPath.ts";
+import { memoize } from "../../../util/collections.ts";
+import { compareLiveValueWithDefault, findDefaultOfLiveField, wasSentEmpty } from "../../model/defaults.ts";
+import { withIgnoredFieldsFromLive } from "../../model/ignoredFields.ts";
+import { mergeStringDataIntoData } from "../../model/secrets.ts";
+import type { DecidedApplier, LiveObject, Snapshot } from "../../model/snapshot.ts";
+import { isBookkeepingField, isDeployerMetadata, isEntryAdoptedByApplier, isMetadataAddedByManager } from "../../owners/deployers.ts";
+import { getForceConflictsOption, getManagerTool } from "../../owners/managers.ts";
+import { isApplyEntryOf, ownsLastAppliedAnnotation, readLastAppliedObject } from "../../owners/owners.ts";
+import { getManagerRole, hasDeployedManifest } from "../../owners/roles.ts";
+import { isPartialManifest, predictObjectAfterApply } from "./droppedFields.ts";
+
+/** A live field, map or list item that the manifest lacks, and that a deployer or an edit by hand holds. */
+export interface Leftover {
+  readonly path: FieldPath;
+  readonly live: Value;
+  /** `own`: an earlier apply of this deployer, under another name or operation, or in a Helm upgrade that failed. */
+  readonly role: "own" | "deployer" | "hand";
+  readonly owner: ManagedFieldsEntry;
+  /** The other deployers' entries that keep the field too. */
+  readonly otherHolders: readonly ManagedFieldsEntry[];
+  /**
+   * `adopted`: the deployer takes the entry over, and its apply deletes the field. `migrated`: the tool does so by a further request, which
+   * no dry run shows.
+   */
+  readonly fate: "stays" | "adopted" | "migrated";
+}
+
+/** All leftovers, by entry. Empty if the live object or the applier is not known. */
+export const findLeftovers: (snapshot: Snapshot) => readonly Leftover[] = memoize((snapshot) => {
+  const { applier, kind, live } = snapshot;
+  if (!applier.decided || applier.with === "replace" || live.state !== "live" || live.stale !== undefined) return [];
+  const holders = new Map(live.live.managedFields.flatMap((entry) => classifyHolder(snapshot, applier, entry)));
+  if (holders.size === 0) return [];
+  const search: LeftoverSearch = {
+    snapshot,
+    live: live.live,
+    manifest: mergeStringDataIntoData(withIgnoredFieldsFromLive(snapshot)),
+    holders,
+    coOwners: live.live.managedFields.filter((entry) => !holders.has(entry) && !isCurrentEntry(applier, entry)),
+  };
+  const leftoversByPath = new Map<string, Leftover>();
+  // A field that several hold is a deployer's first, because retiring it cures more than one field.
+  for (const [owner, role] of [...holders].sort(([, a], [, b]) => Number(a === "hand") - Number(b === "hand")))
+    for (const leaf of iteratePaths(leaves(recursiveDifference(owner.fields, kind.resetFields)))) {
+      const leftover = findLeftoverAt(search, leaf, owner, role);
+      if (leftover !== undefined && !leftoversByPath.has(printPath(leftover.path))) leftoversByPath.set(printPath(leftover.path), leftover);
+    }
+  const leftovers = [...leftoversByPath.values()];
+  // An edit by hand is in no file, whatever else the applier sends.
+  return leftovers.every(({ role }) => role === "hand") || isWholeObjectKnown(snapshot)
+    ? leftovers
+    : leftovers.filter(({ role }) => role === "hand");
+});
+
+/** The leftovers of earlier applies, by this deployer or another. */
+export function findDeployerLeftovers(snapshot: Snapshot): readonly Leftover[] {
+  return findLeftovers(snapshot).filter(({ role }) => role !== "hand");
+}
+
+/** Whether the manifest is known to be all that the applier sends, with a schema that tells its list items apart. */
+export function isWholeObjectKnown(snapshot: Snapshot): boolean {
+  return snapshot.kind.schemaSource !== "deduced" && snapshot.duplicates === undefined && !isPartialManifest(snapshot);
+}
+
+interface LeftoverSearch {
+  readonly snapshot: Snapshot;
+  readonly live: LiveObject;
+  readonly manifest: Value;
+  /** The entries whose fields can be leftovers. */
+  readonly holders: ReadonlyMap<ManagedFieldsEntry, Leftover["role"]>;
+  /** The entries that have a right to their fields, apart from the applier's. */
+  readonly coOwners: readonly ManagedFieldsEntry[];
+}
+
+function classifyHolder(
+  snapshot: Snapshot,
+  applier: DecidedApplier,
+  entry: ManagedFieldsEntry,
+): readonly (readonly [ManagedFieldsEntry, Leftover["role"]])[] {
+  // If the manifest omits replicas, scaling is intended.
+  if (entry.subresource !== "") return [];
+  // Helm 3 removes only what its last deployed revision had, and its entry may hold more.
+  if (isCurrentEntry(applier, entry)) return applier.with === "helm3" && snapshot.released !== undefined ? [[entry, "own"]] : [];
+  const role = getManagerRole(snapshot, entry);
+  if (role === "own" || role === "hand") return [[entry, role]];
+  const isTakenOver = getEntryFate(snapshot, entry) !== "stays";
+  return isTakenOver || hasDeployedManifest(snapshot, entry) ? [[entry, "deployer"]] : [];
+}
+
+/** Whether the applier's next write goes into this entry. */
+export function isCurrentEntry({ manager, with: method }: DecidedApplier, entry: ManagedFieldsEntry): boolean {
+  if (method === "server-side") return isApplyEntryOf(manager, entry);
+  return entry.manager === manager && entry.operation === "Update" && entry.subresource === "";
+}
+
+/** What the next apply does to the fields that only this entry holds and the manifest lacks. */
+export function getEntryFate(snapshot: Snapshot, entry: ManagedFieldsEntry): Leftover["fate"] {
+  const { applier } = snapshot;
+  if (!applier.decided || applier.with !== "server-side") return "stays";
+  if (isEntryAdoptedByApplier(snapshot, entry)) return "adopted";
+  const tool = getForceConflictsOption(applier.manager)?.tool;
+  if (tool === "kubectl") return ownsLastAppliedAnnotation(entry) ? "migrated" : "stays";
+  // Counterpart in Go: `fixCSAFieldManagers` of Pulumi's provider, which runs before each update.
+  const entryTool = getManagerTool(entry.manager);
+  const isTakenByPulumi = entryTool === "kubectl" || (entry.operation === "Update" && entryTool === "pulumi");
+  return tool === "pulumi" && isTakenByPulumi ? "migrated" : "stays";
+}
+
+function findLeftoverAt(search: LeftoverSearch, leaf: FieldPath, owner: ManagedFieldsEntry, role: Leftover["role"]): Leftover | undefined {
+  const { snapshot, live, holders, coOwners } = search;
+  const { type } = snapshot.kind;
+  if (!isMissingFromManifest(search, leaf) || valueAtPath(live.object, leaf, type) === undefined) return undefined;
+  if (coOwners.some(({ fields }) => has(fields, leaf)) || !wasChosenByOwner(search, leaf, owner, role)) return undefined;
+  const path = findOmittedAncestor(search, leaf, owner);
+  const value = valueAtPath(live.object, path, type);
+  if (value === undefined || value === null || endsInMergeKey(path)) return undefined;
+  const fate = getEntryFate(snapshot, owner);
+  const objectAfter = predictObjectAfterApply(snapshot);
+  const isInResult = objectAfter === undefined || valueAtPath(mergeStringDataIntoData(objectAfter), path, type) !== undefined;
+  // `removes-field` reports what an apply deletes without taking over an entry.
+  if (fate !== "adopted" && !isInResult) return undefined;
+  // An entry that stays keeps the field, which is then reported as its leftover.
+  const keepers = [...holders.keys()].filter(
+    (other) => other !== owner && has(other.fields, leaf) && getEntryFate(snapshot, other) === "stays",
+  );
+  if (fate !== "stays" && keepers.length > 0) return undefined;
+  return { path, live: value, role, owner, otherHolders: keepers.filter((other) => holders.get(other) !== "hand"), fate };
+}
+
+function isMissingFromManifest({ snapshot, manifest }: LeftoverSearch, leaf: FieldPath): boolean {
+  const existingPath = findExistingPathPrefix(manifest, leaf, snapshot.kind.type);
+  if (existingPath.length === leaf.length) return false;
+  // Below a placeholder, or a value of another type, what is sent is not known.
+  const parent = valueAtPath(manifest, existingPath, snapshot.kind.type);
+  return parent === null || isCollection(parent);
+}
+
+/** Whether the manager meant to set the field. An Update entry also owns what the server filled in during that write. */
+function wasChosenByOwner(search: LeftoverSearch, leaf: FieldPath, owner: ManagedFieldsEntry, role: Leftover["role"]): boolean {
+  const { snapshot, live } = search;
+  const { applier, kind, policy } = snapshot;
+  if (isBookkeepingField(leaf) || wasSentEmpty(snapshot, leaf)) return false;
+  const isAddedByTool =
+    role === "hand"
+      ? isDeployerMetadata(leaf)
+      : isMetadataAddedByManager(owner.manager, leaf) || (applier.decided && isMetadataAddedByManager(applier.manager, leaf, policy));
+  if (isAddedByTool) return false;
+  if (role !== "hand" && ownsLastAppliedAnnotation(owner) && valueAtPath(readLastAppliedObject(live), leaf, kind.type) === undefined)
+    return false;
+  const alias = findDeprecatedAlias(snapshot, leaf);
+  // An apply that adopts only one of the two deletes nothing.
+  if (alias !== undefined)
+    return isMissingFromManifest(search, alias) && (has(owner.fields, alias) || getEntryFate(snapshot, owner) === "stays");
+  const comparison = compareLiveValueWithDefault(snapshot, leaf);
+  return comparison === "other" || (comparison === "unknown" && (owner.operation === "Apply" || kind.schemaSource === "deduced"));
+}
+
+/**
+ * The other name under which the server repeats a pod's account. It fills in each of the two from the other, so both look like defaults,
+ * and they can only be removed together. The deprecated name counts as the alias, unless it is the only one that a manager sent.
+ */
+export function findDeprecatedAlias(snapshot: Snapshot, path: FieldPath): FieldPath | undefined {
+  const element = path.at(-1);
+  if (element?.kind !== "field" || !["serviceAccountName", "serviceAccount"].includes(element.name)) return undefined;
+  const currentPath = [...path.slice(0, -1), field("serviceAccountName")];
+  const fieldDefault = findDefaultOfLiveField(snapshot, currentPath);
+  if (typeof fieldDefault === "string" || fieldDefault.from === undefined) return undefined;
+  const deprecatedPath = [...path.slice(0, -1), field(fieldDefault.from)];
+  const entries = snapshot.live.state === "live" ? snapshot.live.live.managedFields : [];
+  const isOwned = (candidate: FieldPath): boolean => entries.some(({ fields }) => has(fields, candidate));
+  const isOnlyDeprecatedSent = isOwned(deprecatedPath) && !isOwned(currentPath);
+  if (element.name === fieldDefault.from) return isOnlyDeprecatedSent ? currentPath : undefined;
+  return isOnlyDeprecatedSent ? undefined : deprecatedPath;
+}
+
+/** The outermost list item or structure around a leaf that the manifest omits, and that is the owner's as a whole. */
+function findOmittedAncestor(
+  { snapshot, live, manifest, coOwners }: LeftoverSearch,
+  leaf: FieldPath,
+  owner: ManagedFieldsEntry,
+): FieldPath {
+  const { applier, kind } = snapshot;
+  const others = live.managedFields.filter((entry) => entry !== owner && !(applier.decided && isCurrentEntry(applier, entry)));
+  for (let length = Math.max(2, findExistingPathPrefix(manifest, leaf, kind.type).length + 1); length < leaf.length; length++) {
+    const path = leaf.slice(0, length);
+    const element = leaf[length - 1];
+    // The items of a list, and single labels and annotations, say more than their container.
+    if (isList(valueAtPath(live.object, path, kind.type)) || (element?.kind === "field" && metadataKeys.includes(element.name))) continue;
+    const ownsItem = element?.kind === "key" && has(owner.fields, path) && !coOwners.some(({ fields }) => has(fields, path));
+    if (ownsItem || !others.some(({ fields }) => hasAtOrBelow(fields, path))) return path;
+  }
+  return leaf;
+}
+
+const metadataKeys: readonly string[] = ["metadata", "labels", "annotations"];

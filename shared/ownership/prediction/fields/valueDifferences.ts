@@ -1,0 +1,45 @@
+/** Lists the fields in which two versions of a value differ, at the granularity at which managers own them. */
+import { equalValues } from "../../../fieldpath/compare.ts";
+import { type FieldPath, serializePathElement } from "../../../fieldpath/pathElement.ts";
+import { hasChildren, isList, isMap, type Value } from "../../../fieldpath/value.ts";
+import type { SchemaType } from "../../../schema/model.ts";
+import { listValueChildren, type MapFieldOrListItem } from "../../../typed/atPath.ts";
+import { describeMergeStrategy } from "../../owners/owners.ts";
+
+/** A side that lacks the field is undefined. */
+export interface DifferingField {
+  readonly path: FieldPath;
+  readonly before: Value | undefined;
+  readonly after: Value | undefined;
+}
+
+/**
+ * Splits a difference into its scalars, atomic values, and the items that only one side has. `splitsOneSided` decides whether a map or list
+ * that only one side has is split too.
+ */
+export function* splitDifference(
+  { path, before, after }: DifferingField,
+  type: SchemaType | undefined,
+  splitsOneSided: (path: FieldPath) => boolean,
+): Generator<DifferingField> {
+  if (before === undefined ? after === undefined : after !== undefined && equalValues(before, after)) return;
+  const isSplit =
+    before === undefined || after === undefined
+      ? hasChildren(before ?? after) && path.at(-1)?.kind === "field" && splitsOneSided(path)
+      : (isMap(before) && isMap(after)) || (isList(before) && isList(after));
+  if (!isSplit || isOwnedAsWhole(before ?? after, type)) return yield { path, before, after };
+  const [childrenBefore, childrenAfter] = [indexChildren(before, type), indexChildren(after, type)];
+  for (const [key, child] of new Map([...childrenBefore, ...childrenAfter])) {
+    const difference = { path: [...path, child.element], before: childrenBefore.get(key)?.value, after: childrenAfter.get(key)?.value };
+    yield* splitDifference(difference, child.type, splitsOneSided);
+  }
+}
+
+function isOwnedAsWhole(value: Value | undefined, type: SchemaType | undefined): boolean {
+  const strategy = describeMergeStrategy(type, value);
+  return strategy === undefined ? isList(value) : strategy.startsWith("atomic");
+}
+
+function indexChildren(value: Value | undefined, type: SchemaType | undefined): ReadonlyMap<string, MapFieldOrListItem> {
+  return new Map(listValueChildren(value, type).map((child) => [serializePathElement(child.element), child]));
+}

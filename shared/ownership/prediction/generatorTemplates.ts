@@ -1,0 +1,29 @@
+/** Argo CD's controller writes an empty `template` into each generator of an ApplicationSet, and so comes to own a list that it never set. */
+import { equalValues } from "../../fieldpath/compare.ts";
+import { printPath } from "../../fieldpath/printPath.ts";
+import { fromPlainJson, isList, isMap, mapValues, type Value, valueAt } from "../../fieldpath/value.ts";
+import type { Snapshot } from "../model/snapshot.ts";
+import type { FieldValueChange } from "../wording/changeText.ts";
+import { readLastSentManifest } from "./clientSideApply.ts";
+
+const emptyTemplate = fromPlainJson({ metadata: {}, spec: { destination: {}, project: "" } });
+
+export function isEmptyGeneratorTemplate(value: Value | undefined): boolean {
+  return value !== undefined && equalValues(value, emptyTemplate);
+}
+
+/** Whether the live generators are those of this or the last apply, apart from such templates. Overwriting them then loses nothing. */
+export function overwritesOnlyEmptyTemplates(snapshot: Snapshot, { path, live = null, sent }: FieldValueChange): boolean {
+  if (snapshot.object.kind !== "ApplicationSet" || printPath(path) !== ".spec.generators") return false;
+  const liveGenerators = withoutEmptyTemplates(live);
+  const appliedGenerators = [sent, valueAt(readLastSentManifest(snapshot), "spec", "generators")];
+  return appliedGenerators.some((generators) => generators !== undefined && equalValues(withoutEmptyTemplates(generators), liveGenerators));
+}
+
+function withoutEmptyTemplates(value: Value): Value {
+  if (isList(value)) return value.map(withoutEmptyTemplates);
+  if (!isMap(value)) return value;
+  return mapValues(value, (child, key) =>
+    key === "template" && isEmptyGeneratorTemplate(child) ? undefined : withoutEmptyTemplates(child),
+  );
+}

@@ -1,0 +1,179 @@
+/**
+ * Finds the commits whose version of an object the deployer may have applied last.
+ * Invariant: a version that is newer than the last write is never the only one, unless it is the object's first.
+ */
+
+import type { Value } from "../../../fieldpath/value.ts";
+import type { Commit, CommitHistory, HistoryRequest } from "../../model/history.ts";
+import type { Snapshot } from "../../model/snapshot.ts";
+import { isEntryOfApplier } from "../../owners/owners.ts";
+import { findLastWrite, fitsLastWrite, type LastWrite, readEntryTime } from "./lastWrite.ts";
+
+export interface AppliedCommits {
+  /** The versions that may be the base. A field on which they all agree has that value in the base. */
+  readonly candidates: readonly Value[];
+  /** Names the candidates. Undefined if the base may be none of them. */
+  readonly evidence: string | undefined;
+  /** Every version since the object's first, if the history is known to be whole and the object to be this deployer's. */
+  readonly listAllVersions: () => readonly Value[] | undefined;
+  readonly request: HistoryRequest;
+}
+
+/** The object's part of a history. Reading from it records what is missing. */
+interface Search {
+  readonly snapshot: Snapshot;
+  readonly history: CommitHistory;
+  readonly unreadVersions: Set<string>;
+  readonly unreadOrigins: Set<string>;
+}
+
+type Candidates = Pick<AppliedCommits, "candidates" | "evidence"> & Partial<Pick<AppliedCommits, "listAllVersions">>;
+
+const nothingFound: Candidates = { candidates: [], evidence: undefined };
+
+export function findAppliedCommits(snapshot: Snapshot, history: CommitHistory): AppliedCommits {
+  const search: Search = { snapshot, history, unreadVersions: new Set(), unreadOrigins: new Set() };
+  const { candidates, evidence, listAllVersions = () => undefined } = findByRevision(search) ?? findByTime(search);
+  return { candidates, evidence, listAllVersions, request: { versions: [...search.unreadVersions], origins: [...search.unreadOrigins] } };
+}
+
+/** Null if the commit lacks the object, and undefined if its version is not known for certain. */
+function readManifest({ history, unreadVersions }: Search, commitId: string): Value | undefined {
+  const version = history.findVersion(commitId);
+  if (version === undefined) unreadVersions.add(commitId);
+  return version?.isExact ? version.manifest : undefined;
+}
+
+function isManifest(value: Value | undefined): value is Value {
+  return value !== undefined && value !== null;
+}
+
+function findByRevision(search: Search): Candidates | undefined {
+  const { appliedRevisions } = search.snapshot;
+  if (appliedRevisions === undefined || search.history.isPinned) return undefined;
+  const { tool, commitIds } = appliedRevisions;
+  const versions = commitIds.map((id) => ({ id, manifest: readManifest(search, id) }));
+  if (search.unreadVersions.size > 0) return nothingFound;
+  if (versions.some(({ manifest }) => manifest === undefined)) return undefined;
+  const fitting = versions.flatMap(({ id, manifest }) =>
+    isManifest(manifest) && fitsLastWrite(search.snapshot, manifest) ? { id, manifest } : [],
+  );
+  const [first] = fitting;
+  return first && { candidates: fitting.map(({ manifest }) => manifest), evidence: `${nameCommit(first.id)}, which ${tool} applied` };
+}
+
+function nameCommit(id: string): string {
+  return `commit ${id.slice(0, 7)}`;
+}
+
+function findByTime(search: Search): Candidates {
+  const { snapshot, history } = search;
+  const write = findLastWrite(snapshot);
+  if (write === undefined) return nothingFound;
+  const anchorIndex = history.commits.findIndex((commit) => precedesWrite(commit, write));
+  const commits = selectSinceCreation(history, anchorIndex < 0 ? history.commits : history.commits.slice(0, anchorIndex + 1));
+  const oldest = commits.at(-1);
+  if (oldest === undefined) return nothingFound;
+
+  const plausibleCommits = selectPlausibleCommits(snapshot, commits, write);
+  const versions = plausibleCommits.map((commit) => ({ commit, manifest: readManifest(search, commit.id) }));
+  const readVersions = versions.flatMap(({ commit, manifest }) => (isManifest(manifest) ? { commit, manifest } : []));
+  const savedManifests = history.savedAt !== undefined && history.savedAt < write.latest ? [snapshot.object.value] : [];
+  const candidates = [...savedManifests, ...readVersions.map(({ manifest }) => manifest)];
+  if (readVersions.length < versions.length) return { candidates, evidence: undefined };
+  if (!precedesWrite(oldest, write) && !isFirstAppliedVersion(search, oldest, write)) return { candidates, evidence: undefined };
+
+  const fits = (manifest: Value): boolean => fitsLastWrite(snapshot, manifest);
+  const listAllVersions = (): readonly Value[] | undefined => (write.by === "own" ? listWholeHistory(history) : undefined);
+  const fitting = readVersions.filter(({ manifest }) => fits(manifest));
+  const proven = fitting.findLast(({ commit }) => commit === oldest || commit.committedAt <= write.latest);
+  if (proven !== undefined) return { candidates: candidates.filter(fits), evidence: nameCommit(proven.commit.id), listAllVersions };
+  // The apply came from uncommitted changes. A later commit may hold more than those, so the one before them must agree with it.
+  if (candidates.some(fits)) return { candidates, evidence: nameCommit(oldest.id), listAllVersions };
+  // Another deployer's write of an older value may be an edit rather than a rollback.
+  const older = write.by === "own" ? findOlderCommits(search, history.commits.indexOf(oldest) + 1) : undefined;
+  return { ...(older ?? { candidates, evidence: undefined }), listAllVersions };
+}
+
+/** Whether a commit was certainly there to be deployed. Times have whole seconds, so one in the second of the write may have followed it. */
+function precedesWrite({ isMerged, committedAt }: Commit, { earliest }: LastWrite): boolean {
+  return isMerged && committedAt < earliest;
+}
+
+/** Leaves out the commits from before the object was added. */
+function selectSinceCreation(history: CommitHistory, commits: readonly Commit[]): readonly Commit[] {
+  const absentIndex = commits.findIndex(({ id }) => history.findVersion(id)?.manifest === null);
+  return absentIndex < 0 ? commits : commits.slice(0, absentIndex);
+}
+
+/** The commits that existed at the write, and the next one if it may record changes that were applied first. */
+function selectPlausibleCommits(snapshot: Snapshot, commits: readonly Commit[], write: LastWrite): readonly Commit[] {
+  const index = commits.findIndex((commit) => getCreationTime(commit) <= write.latest);
+  const previous = commits[index];
+  const next = commits[index - 1];
+  if (previous === undefined) return commits.slice(-1);
+  return commits.slice(next !== undefined && mayRecordWrite(snapshot, next, previous, write) ? index - 1 : index);
+}
+
+function getCreationTime({ authoredAt, committedAt }: Commit): number {
+  return Math.min(authoredAt, committedAt);
+}
+
+const maxCommitDelayMs = 24 * 60 * 60 * 1000;
+
+/** A commit soon after a write may hold what it sent: if it is nearer to it than the commit before, or no later than the others' writes. */
+function mayRecordWrite(snapshot: Snapshot, next: Commit, previous: Commit, write: LastWrite): boolean {
+  const createdAt = getCreationTime(next);
+  const delay = createdAt - write.latest;
+  if (delay > maxCommitDelayMs) return false;
+  if (delay < write.latest - previous.committedAt) return true;
+  const entries = snapshot.live.state === "live" ? snapshot.live.live.managedFields : [];
+  return entries.some(
+    (entry) => entry.subresource !== "status" && !isEntryOfApplier(snapshot, entry) && createdAt <= (readEntryTime(entry) ?? 0),
+  );
+}
+
+/** Whether an object's first commit, which may be later than the write, is the first version that this deployer can have applied. */
+function isFirstAppliedVersion(search: Search, commit: Commit, write: LastWrite): boolean {
+  const { snapshot, history, unreadOrigins } = search;
+  if (write.by === "former" || !isFirstCommit(history, commit)) return false;
+  // A repository that was imported or squashed long after the write may start with edits that were never applied.
+  if (getCreationTime(commit) - write.latest > maxCommitDelayMs) return false;
+  // An apply that owns every field may also be the one that created the object, before anybody wrote this file.
+  const hasOtherApplier = snapshot.live.state === "live" && snapshot.live.live.managedFields.some(({ operation }) => operation === "Apply");
+  if (write.by === "vanished" && hasOtherApplier && commit.committedAt > write.earliest) return false;
+  if (commit.isRoot) return true;
+  const removesLines = history.removesLines(commit.id);
+  if (removesLines === undefined) unreadOrigins.add(commit.id);
+  return removesLines === false;
+}
+
+function isFirstCommit(history: CommitHistory, commit: Commit): boolean {
+  const older = history.commits[history.commits.indexOf(commit) + 1];
+  return older === undefined ? history.isComplete : history.findVersion(older.id)?.manifest === null;
+}
+
+/** The older versions that fit the write, as after a rollback or an apply from an outdated checkout. */
+function findOlderCommits(search: Search, startIndex: number): Candidates | undefined {
+  const commits = selectSinceCreation(search.history, search.history.commits.slice(startIndex));
+  const versions = commits.map(({ id }) => ({ id, manifest: readManifest(search, id) }));
+  const fitting = versions.flatMap(({ id, manifest }) =>
+    isManifest(manifest) && fitsLastWrite(search.snapshot, manifest) ? { id, manifest } : [],
+  );
+  const [newest] = fitting;
+  if (newest === undefined) return undefined;
+  const hasGap = versions
+    .slice(
+      0,
+      versions.findIndex(({ id }) => id === newest.id),
+    )
+    .some(({ manifest }) => manifest === undefined);
+  return { candidates: fitting.map(({ manifest }) => manifest), evidence: hasGap ? undefined : nameCommit(newest.id) };
+}
+
+function listWholeHistory(history: CommitHistory): readonly Value[] | undefined {
+  const commits = selectSinceCreation(history, history.commits);
+  const oldest = commits.at(-1);
+  const manifests = commits.map(({ id }) => history.findVersion(id)).map((version) => (version?.isExact ? version.manifest : undefined));
+  return oldest !== undefined && isFirstCommit(history, oldest) && manifests.every(isManifest) ? manifests : undefined;
+}

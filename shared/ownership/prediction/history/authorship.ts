@@ -1,0 +1,73 @@
+/** Works out who changed a field on which the file and the cluster disagree. Without a proven base, the answer is "unknown". */
+
+import type { FieldPath } from "../../../fieldpath/pathElement.ts";
+import type { Value } from "../../../fieldpath/value.ts";
+import { memoize } from "../../../util/collections.ts";
+import { compareLiveValueWithDefault } from "../../model/defaults.ts";
+import type { CommitHistory } from "../../model/history.ts";
+import type { Snapshot } from "../../model/snapshot.ts";
+import { listOwnersAtOrBelow } from "../../owners/owners.ts";
+import { getManagerRole } from "../../owners/roles.ts";
+import type { FieldValueChange } from "../../wording/changeText.ts";
+import { readStoredValue } from "./earlierVersions.ts";
+import { findFieldBase, isSameValue } from "./fieldBase.ts";
+import { isFilledInLater } from "./lastWrite.ts";
+import { isEditedByUser, mergeChange } from "./mergeBase.ts";
+
+/** `me`: the live value is the base. `them`: the file's value is. `both-apart`: both changed a list or map, in different places. */
+export type ChangedBy = "me" | "them" | "both-apart" | "both-same" | "unknown";
+
+export interface Authorship {
+  readonly changedBy: ChangedBy;
+  /** A few words: "Helm's release", "commit 1a2b3c4". */
+  readonly evidence: string | undefined;
+  /** True if the file is known to differ from its base or its last commit here, even where changedBy is unknown. */
+  readonly hasOwnEdit: boolean;
+  /**
+   * For lists and maps: the three-way merge, in which the file wins where both changed one value. Without a base it is the union, less
+   * what the user has removed since an earlier text of the file.
+   */
+  readonly merged: Value | undefined;
+}
+
+export function findAuthorship(snapshot: Snapshot, change: FieldValueChange): Authorship {
+  const answers = getAnswersByChange(snapshot);
+  const history = snapshot.committed?.();
+  const known = answers.get(change);
+  if (known !== undefined && known.history === history) return known.authorship;
+  const authorship = computeAuthorship(snapshot, change);
+  answers.set(change, { history, authorship });
+  return authorship;
+}
+
+/** A history can arrive while the snapshot stays the same, so each answer keeps the one that it rests on. */
+const getAnswersByChange = memoize(
+  (_: Snapshot) => new Map<FieldValueChange, { readonly history: CommitHistory | undefined; readonly authorship: Authorship }>(),
+);
+
+function computeAuthorship(snapshot: Snapshot, change: FieldValueChange): Authorship {
+  const { path } = change;
+  const merge = mergeChange(snapshot, change);
+  const known = { hasOwnEdit: isEditedByUser(snapshot, path), merged: merge?.value };
+  const { proven } = findFieldBase(snapshot, path);
+  const written = readStoredValue(snapshot, snapshot.object.value, path);
+  // No version of the file shows a value that the deployer adds or fills in.
+  const isFromDeployer = (written === null && (change.sent ?? null) !== null) || isFilledInLater(snapshot, path);
+  if (proven === undefined || isFromDeployer) return { ...known, changedBy: "unknown", evidence: undefined };
+
+  const { value: base, evidence } = proven;
+  // A key of `stringData` is stored in `data`.
+  const live = change.live ?? (snapshot.live.state === "live" ? readStoredValue(snapshot, snapshot.live.live.object, path) : null);
+  // What a client-side patch leaves of a map also has keys that the file lacks, so only the file shows whether the user changed it.
+  if (isSameValue(snapshot, path, base, written)) return { ...known, changedBy: "them", evidence, merged: merge && live };
+  if (isSameValue(snapshot, path, base, live) || (base === null && isUntouchedDefault(snapshot, path)))
+    return { ...known, changedBy: "me", evidence, merged: merge && change.sent };
+  return { ...known, changedBy: base !== null && merge?.hasConflict === false ? "both-apart" : "both-same", evidence };
+}
+
+/** A client-side apply owns the defaults that the server adds. Any other owner has chosen its value. */
+function isUntouchedDefault(snapshot: Snapshot, path: FieldPath): boolean {
+  const { live, kind } = snapshot;
+  if (live.state !== "live" || compareLiveValueWithDefault(snapshot, path) !== "default") return false;
+  return listOwnersAtOrBelow(live.live, path, kind.type).every((owner) => ["own", "deployer"].includes(getManagerRole(snapshot, owner)));
+}

@@ -1,0 +1,37 @@
+/** Reads a field from the versions that the file has recently had. They show what the user has edited, but not what was applied. */
+
+import { type FieldPath, field } from "../../../fieldpath/pathElement.ts";
+import type { Value } from "../../../fieldpath/value.ts";
+import { valueAtPath } from "../../../typed/atPath.ts";
+import type { Commit, CommitHistory } from "../../model/history.ts";
+import { mergeStringDataIntoData } from "../../model/secrets.ts";
+import type { Snapshot } from "../../model/snapshot.ts";
+
+/** An edit is often committed before it is applied, so the last commit alone would not show it. */
+const recentCommitCount = 4;
+
+/** A field's value in any version of the object, or null. A Secret's key is found in `data` and `stringData` alike. */
+export function readStoredValue({ object, kind }: Snapshot, manifest: Value, path: FieldPath): Value {
+  if (object.kind !== "Secret") return valueAtPath(manifest, path, kind.type) ?? null;
+  const [first, ...rest] = path;
+  const storedPath = first?.kind === "field" && first.name === "stringData" ? [field("data"), ...rest] : path;
+  return valueAtPath(mergeStringDataIntoData(manifest), storedPath, kind.type) ?? null;
+}
+
+/** The field's values in earlier texts of the file, newest first: recent saves, the text as opened, recent commits. */
+export function listEarlierValues(snapshot: Snapshot, path: FieldPath): readonly Value[] {
+  const manifests = [...(snapshot.earlier?.() ?? []).toReversed(), ...listRecentManifests(snapshot.committed?.())];
+  return manifests.map((manifest) => readStoredValue(snapshot, manifest, path));
+}
+
+/** The object in its last commits, newest first, as far as they have been read. */
+export function listRecentManifests(history: CommitHistory | undefined): readonly Value[] {
+  const manifests = history?.commits.slice(0, recentCommitCount).map(({ id }) => history.findVersion(id)?.manifest ?? null);
+  return manifests?.filter((manifest) => manifest !== null) ?? [];
+}
+
+/** Whether `listRecentManifests` has several versions and no gap, so that it would show a recent edit. */
+export function showsRecentEdits(history: CommitHistory | undefined): boolean {
+  const isRead = ({ id }: Commit): boolean => history?.findVersion(id)?.manifest !== undefined;
+  return listRecentManifests(history).length > 1 && history?.commits.slice(0, recentCommitCount).every(isRead) === true;
+}

@@ -1,0 +1,153 @@
+/**
+ * Finds a field's base: the value that this deployer last applied. The evidence, best first, is the deployer's own record, managedFields,
+ * the revision that a controller has applied, and the commits around the last write.
+ * Invariant: a base is proven only if everything that may have been applied agrees on it.
+ */
+
+import { kubectlManager } from "../../../apply/lastApplied.ts";
+import type { ManagedFieldsEntry } from "../../../apply/model.ts";
+import { equalValues } from "../../../fieldpath/compare.ts";
+import type { FieldPath } from "../../../fieldpath/pathElement.ts";
+import { has, hasAtOrBelow } from "../../../fieldpath/set.ts";
+import { isList, isMap, type Value, valueAt } from "../../../fieldpath/value.ts";
+import { typeAtPath } from "../../../typed/atPath.ts";
+import { getOrCompute, memoize } from "../../../util/collections.ts";
+import type { CommitHistory, HistoryRequest } from "../../model/history.ts";
+import { findIgnoredField } from "../../model/ignoredFields.ts";
+import type { Snapshot } from "../../model/snapshot.ts";
+import {
+  describeMergeStrategy,
+  findAppliersManagedFieldsEntry,
+  findAtomicAncestor,
+  ownsLastAppliedAnnotation,
+  readLastAppliedObject,
+} from "../../owners/owners.ts";
+import { getManagerRole } from "../../owners/roles.ts";
+import { type AppliedCommits, findAppliedCommits } from "./appliedCommits.ts";
+import { readStoredValue } from "./earlierVersions.ts";
+import { findLastWrite, isFilledInLater } from "./lastWrite.ts";
+import { isStoredAs } from "./threeWayMerge.ts";
+
+export interface ProvenBase {
+  /** Null if the field was not applied. */
+  readonly value: Value;
+  /** A few words: "Helm's release", "commit 1a2b3c4". */
+  readonly evidence: string;
+}
+
+export interface FieldBase {
+  readonly proven: ProvenBase | undefined;
+  /** Without proof: the values that may be the base. */
+  readonly candidates: readonly Value[];
+}
+
+export function findFieldBase(snapshot: Snapshot, path: FieldPath): FieldBase {
+  const recorded = findRecordedBase(snapshot, path);
+  // A shared value is certain. It corrects a record that a failed upgrade has left behind.
+  const shared = findSharedBase(snapshot, path);
+  const isRecordValid = recorded !== undefined && (shared === undefined || isSameValue(snapshot, path, recorded.value, shared.value));
+  const proven = isRecordValid ? recorded : shared;
+  return proven === undefined ? findCommittedBase(snapshot, path) : { proven, candidates: [] };
+}
+
+/** Whether two versions of a field differ at most in defaults and notation. The server drops an empty list. */
+export function isSameValue(snapshot: Snapshot, path: FieldPath, a: Value, b: Value): boolean {
+  if (a === null || b === null) return isEmpty(a) && isEmpty(b);
+  return isStoredAs(snapshot, path, a, b) || isStoredAs(snapshot, path, b, a);
+}
+
+function isEmpty(value: Value): boolean {
+  return value === null || (isList(value) && value.length === 0);
+}
+
+/** The manifest of the last apply, where the deployer records it: in Helm's release, or in the last-applied annotation. */
+export function readRecordedManifest(snapshot: Snapshot): Value | undefined {
+  const { applier, live, released, isInLastRelease } = snapshot;
+  if (isInLastRelease) return released;
+  if (!applier.decided || live.state !== "live") return undefined;
+  // An edit that also changed the annotation has made it agree with the cluster, and not with the last apply.
+  if (live.live.managedFields.some((entry) => ownsLastAppliedAnnotation(entry) && getManagerRole(snapshot, entry) === "hand"))
+    return undefined;
+  // Of server-side applies, only kubectl's keep the annotation current.
+  return applier.with === "client-side" || applier.manager === kubectlManager ? readLastAppliedObject(live.live) : undefined;
+}
+
+function findRecordedBase(snapshot: Snapshot, path: FieldPath): ProvenBase | undefined {
+  const manifest = readRecordedManifest(snapshot);
+  if (manifest === undefined) return undefined;
+  const evidence = snapshot.isInLastRelease ? "Helm's release" : "the last-applied annotation";
+  return { value: readStoredValue(snapshot, manifest, path), evidence };
+}
+
+/** An Apply entry keeps a field only while it has the applied value. A sole owner proves less: a webhook may have changed what it sent. */
+function findSharedBase(snapshot: Snapshot, path: FieldPath): ProvenBase | undefined {
+  const { live } = snapshot;
+  const entry = findAppliersManagedFieldsEntry(snapshot);
+  if (live.state !== "live" || entry?.operation !== "Apply") return undefined;
+  const owners = listValueOwners(snapshot, path);
+  if (owners.length < 2 || !owners.includes(entry)) return undefined;
+  if (isFilledInLater(snapshot, path) || findIgnoredField(snapshot, path) !== undefined) return undefined;
+  return { value: readStoredValue(snapshot, live.live.object, path), evidence: "managedFields" };
+}
+
+/** The entries that own the whole live value. The owner of a granular map or list owns only its existence. */
+function listValueOwners(snapshot: Snapshot, path: FieldPath): readonly ManagedFieldsEntry[] {
+  const { live, kind } = snapshot;
+  if (live.state !== "live") return [];
+  const atomicAncestor = findAtomicAncestor(kind.type, path);
+  const value = readStoredValue(snapshot, live.live.object, path);
+  const isAtomic = describeMergeStrategy(typeAtPath(kind.type, path), value)?.startsWith("atomic") ?? (!isMap(value) && !isList(value));
+  return isAtomic || atomicAncestor !== undefined
+    ? live.live.managedFields.filter(({ fields }) => has(fields, atomicAncestor ?? path))
+    : [];
+}
+
+function findCommittedBase(snapshot: Snapshot, path: FieldPath): FieldBase {
+  const history = snapshot.committed?.();
+  if (history === undefined) return { proven: undefined, candidates: [] };
+  const { candidates: manifests, evidence, listAllVersions } = getAppliedCommits(snapshot, history);
+  const candidates = manifests.map((manifest) => readStoredValue(snapshot, manifest, path));
+  const [value = null] = candidates;
+  const isAgreed = evidence !== undefined && candidates.every((candidate) => isSameValue(snapshot, path, candidate, value));
+  // An edit of an ignored field never arrives, whichever commit is applied.
+  if (isAgreed && !isLostThoughUnchanged(snapshot, path, value) && findIgnoredField(snapshot, path) === undefined)
+    return { proven: { value, evidence }, candidates: [] };
+  const fileValue = readStoredValue(snapshot, snapshot.object.value, path);
+  const isAsInFile = (manifest: Value): boolean => isSameValue(snapshot, path, readStoredValue(snapshot, manifest, path), fileValue);
+  const hasNeverChanged = manifests.every(isAsInFile) && listAllVersions()?.every(isAsInFile) === true;
+  return hasNeverChanged ? { proven: { value: fileValue, evidence: "every commit" }, candidates: [] } : { proven: undefined, candidates };
+}
+
+/** A server-side apply of the live value would still own it. So another value was applied, or others changed it and changed it back. */
+function isLostThoughUnchanged(snapshot: Snapshot, path: FieldPath, base: Value): boolean {
+  const { live, object, kind } = snapshot;
+  const entry = findLastWrite(snapshot)?.entry;
+  // An apply of `stringData` never owns the keys of `data`.
+  if (live.state !== "live" || entry?.operation === "Update" || base === null || valueAt(object.value, "stringData") !== undefined)
+    return false;
+  if (entry !== undefined && hasAtOrBelow(entry.fields, findAtomicAncestor(kind.type, path) ?? path)) return false;
+  return isSameValue(snapshot, path, base, readStoredValue(snapshot, live.live.object, path));
+}
+
+/** The whole manifest of the last apply, if Git shows which it was. */
+export function findCommittedManifest(snapshot: Snapshot): Value | undefined {
+  const history = snapshot.committed?.();
+  const { candidates = [], evidence } = history === undefined ? {} : getAppliedCommits(snapshot, history);
+  const [manifest = null] = candidates;
+  return evidence !== undefined && candidates.every((candidate) => equalValues(candidate, manifest)) ? (manifest ?? undefined) : undefined;
+}
+
+/** A history grows while the snapshot stays the same, so both are keys. */
+function getAppliedCommits(snapshot: Snapshot, history: CommitHistory): AppliedCommits {
+  return getOrCompute(getAppliedCommitsByHistory(snapshot), history, () => findAppliedCommits(snapshot, history));
+}
+
+const getAppliedCommitsByHistory = memoize((_: Snapshot) => new Map<CommitHistory, AppliedCommits>());
+
+/** What must be read from Git for this object, besides the list of commits and the last of them. */
+export function findHistoryRequest(snapshot: Snapshot): HistoryRequest {
+  const history = snapshot.committed?.();
+  if (readRecordedManifest(snapshot) !== undefined) return { versions: [], origins: [] };
+  if (history === undefined) return { versions: snapshot.appliedRevisions?.commitIds ?? [], origins: [] };
+  return getAppliedCommits(snapshot, history).request;
+}

@@ -1,0 +1,113 @@
+/** What managedFields say about the last apply of a manifest: when it was, and which versions of the manifest it cannot have sent. */
+
+import type { ManagedFieldsEntry } from "../../../apply/model.ts";
+import { equalValues } from "../../../fieldpath/compare.ts";
+import type { FieldPath } from "../../../fieldpath/pathElement.ts";
+import { has, iteratePaths, leaves } from "../../../fieldpath/set.ts";
+import { hasChildren, isMap, stringAt, type Value } from "../../../fieldpath/value.ts";
+import { hasPlaceholderAtOrBelow } from "../../../manifest/placeholders.ts";
+import { typeAtPath, valueAtPath } from "../../../typed/atPath.ts";
+import { getOrCompute, memoize } from "../../../util/collections.ts";
+import { findFirstDifference, isGoZeroValue } from "../../model/compareValues.ts";
+import { compareLiveValueWithDefault } from "../../model/defaults.ts";
+import { findIgnoredField } from "../../model/ignoredFields.ts";
+import { mergeStringDataIntoData } from "../../model/secrets.ts";
+import { isSimulated, type LiveObject, type Snapshot } from "../../model/snapshot.ts";
+import { isDeployerMetadata } from "../../owners/deployers.ts";
+import { computeAppliedLeafFields, describeMergeStrategy, findAppliersManagedFieldsEntry, isEntryOfApplier } from "../../owners/owners.ts";
+import { hasDeployedManifest } from "../../owners/roles.ts";
+import { findUnknownInputAffecting } from "../unknownInputs.ts";
+
+export interface LastWrite {
+  /** `vanished`: this deployer has no entry, as happens when others take its last field. It may also never have applied the object. */
+  readonly by: "own" | "former" | "vanished";
+  readonly entry: ManagedFieldsEntry | undefined;
+  /** The bounds of its time, in whole seconds as milliseconds since the epoch. They differ only if the entry has vanished. */
+  readonly earliest: number;
+  readonly latest: number;
+}
+
+/** The last apply that changed the object. One that changes nothing leaves the entry's time as it is. */
+export const findLastWrite: (snapshot: Snapshot) => LastWrite | undefined = memoize((snapshot) => {
+  const { live, applier } = snapshot;
+  if (live.state !== "live" || !applier.decided || isSimulated(live)) return undefined;
+  const entries = live.live.managedFields.toSorted((a, b) => (readEntryTime(b) ?? 0) - (readEntryTime(a) ?? 0));
+  const ownEntry = findAppliersManagedFieldsEntry(snapshot) ?? entries.find((candidate) => isEntryOfApplier(snapshot, candidate));
+  const entry = ownEntry ?? entries.find((candidate) => hasDeployedManifest(snapshot, candidate));
+  if (entry === undefined) return findVanishedWrite(snapshot, live.live);
+  // An apply that only shared the values of a former deployer has no time, and sent what that one had.
+  const timedEntry = entry.time === undefined ? entries.find((candidate) => hasDeployedManifest(snapshot, candidate)) : entry;
+  const time = timedEntry && readEntryTime(timedEntry);
+  return time === undefined ? undefined : { by: entry === ownEntry ? "own" : "former", entry, earliest: time, latest: time };
+});
+
+export function readEntryTime({ time }: ManagedFieldsEntry): number | undefined {
+  return parseTime(time);
+}
+
+function parseTime(text: string | undefined): number | undefined {
+  const time = Date.parse(text ?? "");
+  return Number.isNaN(time) ? undefined : time;
+}
+
+function findVanishedWrite({ object, kind }: Snapshot, live: LiveObject): LastWrite | undefined {
+  const createdAt = parseTime(stringAt(live.object, "metadata", "creationTimestamp"));
+  if (createdAt === undefined) return undefined;
+  const manifest = mergeStringDataIntoData(object.value);
+  const paths = [...iteratePaths(computeAppliedLeafFields([manifest], kind))];
+  // A deployer that had applied the file would still own each value that nobody has changed.
+  const isUnchanged = (path: FieldPath): boolean =>
+    equalValues(valueAtPath(manifest, path, kind.type) ?? null, valueAtPath(live.object, path, kind.type) ?? null);
+  // Whoever creates an object by a plain request owns its top-level maps, and not only their keys.
+  const hasOtherCreator = (path: FieldPath): boolean =>
+    path.length > 1 && live.managedFields.some(({ fields }) => has(fields, path.slice(0, 1)));
+  if (paths.some(isUnchanged) || paths.some(hasOtherCreator)) return undefined;
+  const writeTimes = live.managedFields.map((entry) => readEntryTime(entry) ?? Number.POSITIVE_INFINITY);
+  // An object that was restored from a backup is younger than its entries.
+  if (writeTimes.some((time) => time < createdAt)) return undefined;
+  return { by: "vanished", entry: undefined, earliest: createdAt, latest: Math.max(createdAt, ...writeTimes) };
+}
+
+/** Whether the last write can have sent this version: each field that it still owns has the value that it sent. */
+export function fitsLastWrite(snapshot: Snapshot, manifest: Value): boolean {
+  return !isMap(manifest) || getOrCompute(getFitByManifest(snapshot), manifest, () => !contradictsOwnedFields(snapshot, manifest));
+}
+
+const getFitByManifest = memoize((_: Snapshot) => new WeakMap<object, boolean>());
+
+function contradictsOwnedFields(snapshot: Snapshot, manifest: Value): boolean {
+  const { live, object, kind } = snapshot;
+  const entry = findLastWrite(snapshot)?.entry;
+  if (live.state !== "live" || entry?.apiVersion !== object.apiVersion) return false;
+  const storedManifest = mergeStringDataIntoData(manifest);
+  return listOwnedLeaves(entry).some((path) => {
+    const liveValue = valueAtPath(live.live.object, path, kind.type);
+    const value = valueAtPath(storedManifest, path, kind.type);
+    const type = typeAtPath(kind.type, path);
+    if (liveValue === undefined || type === undefined || value === null) return false;
+    // Once others have taken all that is in a map or list, the entry owns only its existence.
+    if (hasChildren(liveValue) && describeMergeStrategy(type, liveValue)?.startsWith("atomic") !== true) return false;
+    // An Update entry also owns what the server and its webhooks have added.
+    const differs =
+      value === undefined
+        ? entry.operation === "Apply" && !isGoZeroValue(liveValue) && !mayBeAddedByDeployer(snapshot, path)
+        : findFirstDifference(path, value, liveValue, type) !== undefined;
+    return differs && isSentAsWritten(snapshot, path);
+  });
+}
+
+const listOwnedLeaves = memoize(({ fields }: ManagedFieldsEntry): readonly FieldPath[] => [...iteratePaths(leaves(fields))]);
+
+function mayBeAddedByDeployer(snapshot: Snapshot, path: FieldPath): boolean {
+  if (valueAtPath(snapshot.object.value, path, snapshot.kind.type) !== undefined) return false;
+  return isDeployerMetadata(path) || compareLiveValueWithDefault(snapshot, path) !== "other";
+}
+
+function isSentAsWritten(snapshot: Snapshot, path: FieldPath): boolean {
+  return !isFilledInLater(snapshot, path) && findIgnoredField(snapshot, path) === undefined;
+}
+
+/** Whether the manifest has a stand-in here for a value that only the deployer knows. */
+export function isFilledInLater(snapshot: Snapshot, path: FieldPath): boolean {
+  return hasPlaceholderAtOrBelow(snapshot.object, path, snapshot.kind.type) || findUnknownInputAffecting(snapshot, path) !== undefined;
+}

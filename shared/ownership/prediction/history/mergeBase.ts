@@ -1,0 +1,130 @@
+/** Tells the user's changes of a field from those of other managers, and merges both. All answers rest on `findFieldBase`. */
+
+import { equalValues, isSubsetOf } from "../../../fieldpath/compare.ts";
+import type { FieldPath } from "../../../fieldpath/pathElement.ts";
+import { isList, isMap, stringAt, type Value, type ValueList } from "../../../fieldpath/value.ts";
+import { findNotationDifferences } from "../../model/compareValues.ts";
+import { getUpToDateLiveObject, type Snapshot } from "../../model/snapshot.ts";
+import { type CollectionChanges, compareCollections, type FieldValueChange } from "../../wording/changeText.ts";
+import { listEarlierValues, readStoredValue } from "./earlierVersions.ts";
+import { findFieldBase, isSameValue, readRecordedManifest } from "./fieldBase.ts";
+import { type BaseProof, type MergeResult, maxPairedItems, mergeThreeWays, pairItems } from "./threeWayMerge.ts";
+
+export { listEarlierValues, readRecordedManifest };
+
+/**
+ * Whether the field differs from its base or the last commit. Without a commit, the text as opened stands in: it may be an edit that was
+ * discarded since. An edited export of the live object counts too.
+ */
+export function isEditedByUser(snapshot: Snapshot, path: FieldPath): boolean {
+  const { object, live, earlier, committed } = snapshot;
+  const version = stringAt(object.value, "metadata", "resourceVersion");
+  if (version !== undefined && version === stringAt(getUpToDateLiveObject(live), "metadata", "resourceVersion")) return true;
+  const value = readStoredValue(snapshot, object.value, path);
+  const { proven } = findFieldBase(snapshot, path);
+  if (proven !== undefined && !isSameValue(snapshot, path, proven.value, value)) return true;
+  const history = committed?.();
+  const lastManifest = history?.findVersion(history.commits[0]?.id ?? "")?.manifest ?? earlier?.()[0];
+  return lastManifest !== undefined && !isSameValue(snapshot, path, readStoredValue(snapshot, lastManifest, path), value);
+}
+
+/** Whether the file may have a change of the user's here. Without a base, an item that the cluster lacks may be one. */
+export function hasOwnChange(snapshot: Snapshot, { path, live, sent }: FieldValueChange): boolean {
+  if (isEditedByUser(snapshot, path) || mayHaveUnappliedEdit(snapshot, path)) return true;
+  return findFieldBase(snapshot, path).proven === undefined && (compareCollections(live, sent)?.addedNames.length ?? 0) > 0;
+}
+
+/** Whether the base is not proven, and one of the commits that may be the base differs from the file here. */
+export function mayHaveUnappliedEdit(snapshot: Snapshot, path: FieldPath): boolean {
+  const value = readStoredValue(snapshot, snapshot.object.value, path);
+  return findFieldBase(snapshot, path).candidates.some((candidate) => !isSameValue(snapshot, path, candidate, value));
+}
+
+function findMergeBase(snapshot: Snapshot, { path, live, sent }: FieldValueChange): { readonly base: Value; readonly proof: BaseProof } {
+  if (isTooLargeToMerge(live) || isTooLargeToMerge(sent)) return { base: null, proof: "none" };
+  const { proven } = findFieldBase(snapshot, path);
+  if (proven !== undefined)
+    return isTooLargeToMerge(proven.value) ? { base: null, proof: "none" } : { base: proven.value, proof: "applied" };
+  // A plain union would bring back what the user has just removed, so take the earlier text that is closest to the live value.
+  const liveItems = toItems(live);
+  const [closest] = listEarlierValues(snapshot, path)
+    .map((base) => {
+      const items = toItems(base);
+      const liveCount = items.filter((item) => liveItems.some((liveItem) => isSubsetOf(item, liveItem))).length;
+      // A text that equals the file proves nothing: the user's edit may be older than it.
+      const fits = !equalValues(base, sent ?? null) && pairItems(items, liveItems).size === items.length;
+      // A saved merge is closer to the live value than the applied text is, but no longer shows what the user removed.
+      const showsRemoval = fits && pairItems(items, toItems(sent)).size < items.length;
+      return { base, fits, showsRemoval, score: 2 * liveCount - (items.length - liveCount) };
+    })
+    .toSorted((a, b) => Number(b.showsRemoval) - Number(a.showsRemoval) || b.score - a.score);
+  return { base: closest?.base ?? null, proof: closest?.fits ? "likely" : "none" };
+}
+
+function isTooLargeToMerge(value: Value | undefined): boolean {
+  if (!isList(value) && !isMap(value)) return false;
+  const children = [...value.values()];
+  return children.length > maxPairedItems || children.some(isTooLargeToMerge);
+}
+
+/** A list's items, or a map's entries as named items. */
+function toItems(value: Value | undefined): ValueList {
+  if (!isMap(value)) return isList(value) ? value : [];
+  return [...value].map(
+    ([name, entry]) =>
+      new Map<string, Value>([
+        ["name", name],
+        ["value", entry],
+      ]),
+  );
+}
+
+/** Merges the other managers' changes into the file's list or map; undefined for other values and very long lists. */
+export function mergeChange(snapshot: Snapshot, change: FieldValueChange): MergeResult | undefined {
+  const { path, live, sent } = change;
+  if (!(isList(live) && isList(sent)) && !(isMap(live) && isMap(sent))) return undefined;
+  if (isTooLargeToMerge(live) || isTooLargeToMerge(sent)) return undefined;
+  const { base, proof } = findMergeBase(snapshot, change);
+  const { value, hasConflict } = mergeThreeWays(snapshot, { path, base, file: sent, live }, proof);
+  return { value, hasConflict: hasConflict || proof !== "applied" };
+}
+
+export function mergeWithLiveValue(snapshot: Snapshot, change: FieldValueChange): Value | undefined {
+  return mergeChange(snapshot, change)?.value;
+}
+
+/** Whether the file's list or map has every change of the other managers, as after a merge, so that an apply makes only the user's own. */
+export function hasOnlyOwnChanges(snapshot: Snapshot, change: FieldValueChange): boolean {
+  const { path, live = null, sent = null } = change;
+  const merged = mergeWithLiveValue(snapshot, change);
+  if (merged === undefined || findNotationDifferences(snapshot, path, live, sent) !== undefined) return false;
+  if (!equalValues(merged, sent) && findNotationDifferences(snapshot, path, merged, sent) === undefined) return false;
+  const { base, proof } = findMergeBase(snapshot, change);
+  // The file wins where both sides changed one value, so a merge that the cluster wins must give the same items.
+  const items = toItems(merged);
+  const reverseItems = toItems(mergeThreeWays(snapshot, { path, base, file: live, live: merged }, "applied").value);
+  const isInReverse = (item: Value): boolean => reverseItems.some((other) => isSubsetOf(item, other) || isSubsetOf(other, item));
+  return proof !== "none" && items.length === reverseItems.length && items.every(isInReverse);
+}
+
+/** Like `CollectionChanges`, but `lacks` leaves out what the user removed. */
+export interface AttributedChanges extends CollectionChanges {
+  readonly removedNames: readonly string[];
+  /** Whether a base proves that other managers added `lacks`. Owning an atomic list does not say who added an item. */
+  readonly isProven: boolean;
+}
+
+export function attributeCollectionChanges(snapshot: Snapshot, change: FieldValueChange): AttributedChanges | undefined {
+  const changes = compareCollections(change.live, change.sent);
+  if (changes === undefined || changes.lacks.length === 0) return changes && { ...changes, removedNames: [], isProven: false };
+  const { base, proof } = findMergeBase(snapshot, change);
+  const removed = new Set(compareCollections(base, change.sent)?.lacks);
+  // Names are not unique: the user may remove one rule for pods while another manager adds one.
+  const added = new Set(compareCollections(mergeWithLiveValue(snapshot, change), change.sent)?.lacks);
+  return {
+    ...changes,
+    lacks: changes.lacks.filter((name) => !removed.has(name) || added.has(name)),
+    removedNames: changes.lacks.filter((name) => removed.has(name)),
+    isProven: proof !== "none",
+  };
+}

@@ -1,0 +1,412 @@
+/**
+ * Predicts the API server's response to applying one manifest object, and how certain that is.
+ * Invariant: `conflicts` excludes guesses from an unknown schema and paths at or above a placeholder. An excluded conflict turns "accepted"
+ * into "undecided", never the reverse.
+ */
+
+import { withoutLastApplied } from "../../apply/lastApplied.ts";
+import { withoutManagedFields } from "../../apply/liveObject.ts";
+import { serializeManagerIdentity } from "../../apply/managedFields.ts";
+import type { ApplyOutcome, Conflict, ManagedFieldsEntry, PredictionCertainty } from "../../apply/model.ts";
+import { predictApply } from "../../apply/predictApply.ts";
+import { isListMergedByPatch } from "../../clientside/patching.ts";
+import { equalValues } from "../../fieldpath/compare.ts";
+import { endsInMergeKey, type FieldPath, fieldPath, isAtOrBelow } from "../../fieldpath/pathElement.ts";
+import { printPath } from "../../fieldpath/printPath.ts";
+import { emptySet, fieldSetFromPaths, has, iteratePaths, leaves } from "../../fieldpath/set.ts";
+import { isList, isMap, type Value, valueAt } from "../../fieldpath/value.ts";
+import { containsPlaceholder, hasPlaceholderAtOrBelow, mayResolveToLiveValue } from "../../manifest/placeholders.ts";
+import { findBundledKind } from "../../schema/bundled.ts";
+import type { SchemaType } from "../../schema/model.ts";
+import { findExistingPathPrefix, valueAtPath } from "../../typed/atPath.ts";
+import { compare } from "../../typed/compare.ts";
+import { removeItems } from "../../typed/remove.ts";
+import { groupBy, memoize } from "../../util/collections.ts";
+import { findNotationDifferences } from "../model/compareValues.ts";
+import { withDefaults } from "../model/defaults.ts";
+import { convertMaskedStringData } from "../model/secrets.ts";
+import type { LiveObject, Snapshot } from "../model/snapshot.ts";
+import { getLiveWithAdoptedEntries } from "../owners/deployers.ts";
+import { getManagerDisplayName } from "../owners/managers.ts";
+import { argoDefaultManager, argoManager } from "../owners/managerTable.ts";
+import { isEntryOfApplier, isSelfConflict, readLastAppliedObject } from "../owners/owners.ts";
+import { describeStaleness, formatShortFieldPath } from "../wording/words.ts";
+import { applyClientSide, findAnnotationSizeError, getClientSideToolName } from "./clientSideApply.ts";
+import { overwritesOnlyEmptyTemplates } from "./generatorTemplates.ts";
+import { findFatalValidationErrors, findMistypedPlaceholders, getValidationErrorPath, isUnderPatchDirective } from "./schemaProblems.ts";
+import { getClusterLookupNamespace, getNormalizedSentObject, getSentObject } from "./sentObject.ts";
+
+export const placeholderOnlyCaveat = "it differs from the live object only in values that are set at apply time";
+
+/** What the API server would do if the manifest were applied. */
+export interface Prediction {
+  readonly verdict: "unchanged" | "changes" | "creates" | "conflict" | "refused" | "undecided";
+  /** One per path, in the server's order. After a schema error, these are the conflicts that appear once it is fixed. */
+  readonly conflicts: readonly FieldConflict[];
+  /** The API server's exact error message if it rejects the apply; otherwise undefined. */
+  readonly serverMessage: string | undefined;
+  /** The field whose null is the reason for the refusal. */
+  readonly forbiddenNullPath?: FieldPath | undefined;
+  /** The object and its managedFields after the apply; undefined if the apply is not accepted. */
+  readonly result: { readonly object: Value; readonly managedFields: readonly ManagedFieldsEntry[] } | undefined;
+  /** For a conflict, the outcome of forcing the same apply. */
+  readonly predictWithForce?: () => ApplyOutcome;
+  /** The reasons why the prediction is not certain; empty if it is certain. */
+  readonly uncertain: readonly string[];
+}
+
+/** A field that other managers own with a different value. */
+export interface FieldConflict {
+  readonly path: FieldPath;
+  readonly managers: readonly ManagedFieldsEntry[];
+  readonly live: Value | undefined;
+  readonly sent: Value | undefined;
+  readonly certainty: PredictionCertainty;
+}
+
+/** Predicts the result of applying a snapshot's manifest. Memoized. */
+export const predict: (snapshot: Snapshot) => Prediction = memoize((snapshot) => {
+  const prediction = predictWithDeployerSteps(snapshot);
+  if (prediction.verdict === "refused")
+    return { ...prediction, conflicts: findConflictsBehindErrors(dropRefusedFields(snapshot), listRefusedPaths(snapshot)) };
+  const invalidPaths = prediction.verdict === "undecided" ? findMistypedPlaceholders(snapshot) : [];
+  const conflicts = findConflictsBehindErrors(dropManifestFields(snapshot, invalidPaths), invalidPaths);
+  return conflicts.length === 0 ? prediction : { ...prediction, verdict: "conflict", conflicts };
+});
+
+const predictWithDeployerSteps = memoize(
+  (snapshot: Snapshot): Prediction => computePrediction(snapshot, getNormalizedSentObject(snapshot), getLiveWithAdoptedEntries),
+);
+
+/** Treats an object saved without managedFields as having none in the cluster either. */
+export function assumeNoManagedFields(snapshot: Snapshot): Snapshot {
+  const { live } = snapshot;
+  return live.state === "ownersUnknown"
+    ? { ...snapshot, live: { ...live, state: "live", live: { ...live.live, managedFields: [] } } }
+    : snapshot;
+}
+
+/** Predicts the request alone, without Flux's preparatory steps, for comparison with a dry run. */
+export const predictWithoutDeployerSteps: (snapshot: Snapshot) => Prediction = memoize((snapshot) =>
+  computePrediction(snapshot, getSentObject(snapshot), (_, live) => live),
+);
+
+function computePrediction(
+  snapshot: Snapshot,
+  config: Value,
+  prepareLiveObject: (snapshot: Snapshot, live: LiveObject) => LiveObject,
+): Prediction {
+  const { applier, kind, live } = snapshot;
+  if (live.state === "ownersUnknown") return createUndecidedPrediction("the saved object has no managedFields");
+  if (live.state !== "live" && live.state !== "absent") return createUndecidedPrediction("there is no live object to compare with");
+  const stalenessReason = describeStaleness(live, snapshot.now);
+  if (stalenessReason !== undefined) return createUndecidedPrediction(stalenessReason);
+  if (!applier.decided && applier.isExempt) return createPrediction("unchanged");
+  if (!applier.decided)
+    return refuseIfNamespaceUnavailable(snapshot, createUndecidedPrediction("the tool that applies this file is not known"));
+  const isPatch = applier.with !== "server-side";
+  const annotationSizeError = isPatch ? findAnnotationSizeError(snapshot) : undefined;
+  if (annotationSizeError !== undefined) return { ...createPrediction("refused"), serverMessage: annotationSizeError };
+  // Omit the server's message, which would quote the whole patch.
+  if (isPatch && findFatalValidationErrors(snapshot).length > 0) return createPrediction("refused");
+  if (isPatch && live.state === "absent") return refuseIfNamespaceUnavailable(snapshot, createPrediction("creates"));
+
+  const outcome =
+    isPatch && live.state === "live"
+      ? applyClientSide(snapshot, live.live)
+      : predictApply({
+          live: live.state === "live" ? prepareLiveObject(snapshot, live.live) : undefined,
+          config,
+          type: kind.type,
+          typeAt: kind.typeAt,
+          manager: applier.manager,
+          force: applier.force === true,
+          subresource: "",
+          resetFields: kind.resetFields,
+        });
+  switch (outcome.verdict) {
+    case "accepted": {
+      const result = {
+        object: convertMaskedStringData(outcome.object),
+        get managedFields() {
+          return outcome.managedFields;
+        },
+      };
+      const schemaCaveats = listSchemaCaveats(snapshot);
+      if (outcome.created)
+        return refuseIfNamespaceUnavailable(snapshot, { ...createPrediction("creates"), result, uncertain: schemaCaveats });
+      if (outcome.unchanged || isUnchangedAfterDefaulting(snapshot, result))
+        return { ...createPrediction("unchanged"), result, uncertain: schemaCaveats };
+      if (!differsOnlyInPlaceholders(snapshot, result)) return { ...createPrediction("changes"), result, uncertain: schemaCaveats };
+      return {
+        ...createPrediction("undecided"),
+        result,
+        uncertain: [...schemaCaveats, placeholderOnlyCaveat],
+      };
+    }
+    case "refused":
+      if (outcome.path !== undefined && hasPlaceholderAtOrBelow(snapshot.object, outcome.path, kind.type)) {
+        return createUndecidedPrediction(`${formatShortFieldPath(outcome.path)} is only known at apply time`);
+      }
+      if (outcome.path !== undefined && isUnderPatchDirective(outcome.path))
+        return createUndecidedPrediction("it looks like a patch or a test assertion, not like a manifest");
+      return {
+        ...createPrediction("refused"),
+        serverMessage: outcome.message,
+        forbiddenNullPath: outcome.isForbiddenNull && outcome.path,
+        uncertain: listSchemaCaveats(snapshot),
+      };
+    case "conflict":
+      return { ...predictConflict(snapshot, outcome.conflicts, outcome.message, []), predictWithForce: outcome.predictWithForce };
+    case "undecided":
+      return predictConflict(snapshot, outcome.conflicts, undefined, outcome.reasons);
+  }
+}
+
+/**
+ * Turns the prediction for a new object into a refusal if its namespace is missing or terminating. The server runs this admission check
+ * last. Counterpart in Go: NamespaceLifecycle.
+ */
+function refuseIfNamespaceUnavailable(snapshot: Snapshot, prediction: Prediction): Prediction {
+  const { namespaceProblem, live, object } = snapshot;
+  const namespace = live.state === "absent" ? getClusterLookupNamespace(live.source) : undefined;
+  if (namespaceProblem === undefined || namespace === undefined) return prediction;
+  const group = object.apiVersion.includes("/") ? `.${object.apiVersion.split("/")[0]}` : "";
+  const resource = findBundledKind(object.apiVersion, object.kind)?.resource;
+  const terminatingMessage =
+    resource &&
+    `${resource}${group} "${object.name}" is forbidden: unable to create new content in namespace ${namespace} because it is being terminated`;
+  const serverMessage = namespaceProblem === "missing" ? `namespaces "${namespace}" not found` : terminatingMessage;
+  return { ...createPrediction("refused"), serverMessage };
+}
+
+/**
+ * Whether the object is unchanged apart from managedFields. Defaults dropped by replacing an atomic list or map are restored, so they are
+ * not a change.
+ */
+function isUnchangedAfterDefaulting(snapshot: Snapshot, { object }: NonNullable<Prediction["result"]>): boolean {
+  const { live } = snapshot;
+  if (live.state !== "live") return false;
+  const liveObject = withoutManagedFields(live.live.object);
+  const objectAfter = withDefaults(snapshot, [], object, liveObject).value;
+  // Ignore the last-applied annotation: a client-side apply always writes it, and a replace or a deployer's adoption may remove it.
+  const ignoresLastApplied =
+    snapshot.policy?.managerAdoption?.includesLastAppliedOwners === true ||
+    (snapshot.applier.decided && ["client-side", "replace"].includes(snapshot.applier.with));
+  return ignoresLastApplied
+    ? equalValues(withoutLastApplied(objectAfter), withoutLastApplied(liveObject))
+    : equalValues(objectAfter, liveObject);
+}
+
+/** Whether every change is at a placeholder that is substituted later. */
+function differsOnlyInPlaceholders(snapshot: Snapshot, { object }: NonNullable<Prediction["result"]>): boolean {
+  const { live, object: manifest } = snapshot;
+  return live.state === "live" && containsPlaceholder(manifest) && listCertainChanges(snapshot, live.live, object).length === 0;
+}
+
+/** The fields in which an applied object differs from the live one, except placeholders that may resolve to the live value. */
+export function listCertainChanges(snapshot: Snapshot, live: LiveObject, appliedObject: Value): readonly FieldPath[] {
+  const { kind, object } = snapshot;
+  const liveObject = withoutManagedFields(live.object);
+  const { added, modified, removed } = compare(liveObject, withDefaults(snapshot, [], appliedObject, liveObject).value, kind.type);
+  return [added, modified, removed]
+    .flatMap((set) => [...iteratePaths(leaves(set))])
+    .filter((path) => !mayResolveToLiveValue(object, path, kind.type, valueAtPath(liveObject, path, kind.type)));
+}
+
+/**
+ * The conflicts that will appear once the fields at `invalidPaths` are fixed or substituted. Until then, the server fails before it checks
+ * ownership.
+ */
+function findConflictsBehindErrors(
+  snapshotWithoutInvalid: Snapshot | undefined,
+  invalidPaths: readonly FieldPath[],
+): readonly FieldConflict[] {
+  if (snapshotWithoutInvalid === undefined) return [];
+  const { conflicts } = predictWithDeployerSteps(snapshotWithoutInvalid);
+  // An atomic list or map cannot be compared until all of it is valid.
+  return conflicts.filter(({ path }) => !invalidPaths.some((invalidPath) => isAtOrBelow(invalidPath, path)));
+}
+
+/**
+ * Returns the snapshot without the fields that make the server reject the object before it checks ownership. Undefined if there are no such
+ * fields, or if nothing else remains.
+ */
+export const dropRefusedFields: (snapshot: Snapshot) => Snapshot | undefined = memoize((snapshot) =>
+  dropManifestFields(snapshot, listRefusedPaths(snapshot)),
+);
+
+function dropManifestFields(snapshot: Snapshot, paths: readonly FieldPath[]): Snapshot | undefined {
+  const value = paths.length === 0 ? null : withoutFields(snapshot.object.value, paths.map(widenMergeKeyToListItem), snapshot.kind.type);
+  return value === null ? undefined : { ...snapshot, object: { ...snapshot.object, value } };
+}
+
+/**
+ * Maps the path of a merge key to the path of its list item, because an item cannot be sent without its key. Other paths are returned
+ * unchanged.
+ */
+export function widenMergeKeyToListItem(path: FieldPath): FieldPath {
+  return endsInMergeKey(path) ? path.slice(0, -1) : path;
+}
+
+/** The fields that violate the schema or that only the server may write. */
+export function listRefusedPaths(snapshot: Snapshot): readonly FieldPath[] {
+  const serverOnlyMetadataKeys = ["managedFields", "resourceVersion", "uid"].filter(
+    (name) => (valueAt(snapshot.object.value, "metadata", name) ?? null) !== null,
+  );
+  return [
+    ...findFatalValidationErrors(snapshot).map(getValidationErrorPath),
+    ...serverOnlyMetadataKeys.map((name) => fieldPath("metadata", name)),
+  ];
+}
+
+/** The value without these fields, and without the maps and lists that this empties. */
+export function withoutFields(value: Value, paths: readonly FieldPath[], type: SchemaType): Value {
+  if (paths.length === 0) return value;
+  const remainingValue = removeItems(value, fieldSetFromPaths(paths), type);
+  const parentPathsByKey = new Map(
+    paths.filter(({ length }) => length > 1).map((path) => [printPath(path.slice(0, -1)), path.slice(0, -1)]),
+  );
+  const emptiedPaths = [...parentPathsByKey.values()].filter((path) => valueAtPath(remainingValue, path, type) === null);
+  return withoutFields(remainingValue, emptiedPaths, type);
+}
+
+function predictConflict(
+  snapshot: Snapshot,
+  serverConflicts: readonly Conflict[],
+  message: string | undefined,
+  reasons: readonly string[],
+): Prediction {
+  const entries = snapshot.live.state === "live" ? snapshot.live.live.managedFields : [];
+  // If entries have the same identity, use the first.
+  const entriesById = new Map(entries.toReversed().map((entry) => [serializeManagerIdentity(entry), entry]));
+  const toEntry = ({ manager }: Conflict): ManagedFieldsEntry =>
+    entriesById.get(serializeManagerIdentity(manager)) ?? { ...manager, time: undefined, fields: emptySet };
+  const groups = [...groupBy(serverConflicts, ({ path }) => printPath(path)).values()];
+  const conflicts = groups.flatMap((group) => buildConflict(snapshot, group[0].path, group.map(toEntry)) ?? []);
+  const caveats = [...reasons, ...listSchemaCaveats(snapshot)];
+  const hasUncertainConflict = conflicts.length < groups.length;
+  if (hasUncertainConflict) caveats.push("values that are set at apply time, or lists of an unknown kind, may conflict");
+  return {
+    verdict: conflicts.length > 0 ? "conflict" : "undecided",
+    conflicts,
+    serverMessage: hasUncertainConflict ? undefined : message,
+    result: undefined,
+    uncertain: caveats,
+  };
+}
+
+/** Builds the conflict with its values, or returns undefined if it is too uncertain to report. */
+function buildConflict(snapshot: Snapshot, path: FieldPath, managers: readonly ManagedFieldsEntry[]): FieldConflict | undefined {
+  const { object, kind, live } = snapshot;
+  const sentValue = valueAtPath(getNormalizedSentObject(snapshot), path, kind.type);
+  const liveValue = live.state === "live" ? valueAtPath(live.live.object, path, kind.type) : undefined;
+  if (mayResolveToLiveValue(object, path, kind.type, liveValue)) return undefined;
+  const conflict = { path, managers, live: liveValue, sent: sentValue };
+  if (kind.schemaSource !== "deduced") return { ...conflict, certainty: { kind: "certain" } };
+  // Without a schema, list merging and status resets are unknown. Only ownership of a scalar in plain maps is reliable.
+  const dependsOnSchema = path.some((element) => element.kind !== "field") || isAtOrBelow(path, fieldPath("status"));
+  if (dependsOnSchema || [sentValue, liveValue].some((value) => isList(value) || isMap(value))) return undefined;
+  return { ...conflict, certainty: { kind: "serverDecides", reason: describeMissingSchema(snapshot) } };
+}
+
+function listSchemaCaveats(snapshot: Snapshot): readonly string[] {
+  return snapshot.kind.schemaSource === "deduced" ? [describeMissingSchema(snapshot)] : [];
+}
+
+function describeMissingSchema({ object }: Snapshot): string {
+  return `no schema is known for ${object.apiVersion} ${object.kind}`;
+}
+
+function createPrediction(verdict: Prediction["verdict"]): Prediction {
+  return { verdict, conflicts: [], serverMessage: undefined, result: undefined, uncertain: [] };
+}
+
+function createUndecidedPrediction(reason: string): Prediction {
+  return { ...createPrediction("undecided"), uncertain: [reason] };
+}
+
+/**
+ * The fields that an apply silently takes from other managers. A forced apply takes those that would otherwise conflict, excluding the
+ * applier's own entries. A client-side apply takes every field it changes. Empty if the apply is rejected.
+ */
+export const listOverwrittenFields: (snapshot: Snapshot) => readonly FieldConflict[] = memoize((snapshot) =>
+  findOverwrittenFields(snapshot).filter((field) => !overwritesOnlyEmptyTemplates(snapshot, field)),
+);
+
+function findOverwrittenFields(snapshot: Snapshot): readonly FieldConflict[] {
+  const { applier } = snapshot;
+  if (!applier.decided || predict(snapshot).verdict === "refused") return [];
+  if (applier.with !== "server-side") return findOverwrittenByPatch(snapshot);
+  if (applier.force !== true || snapshot.live.state === "absent") return [];
+  const { conflicts } = predict({ ...snapshot, applier: { ...applier, force: false } });
+  const isOwn = (entry: ManagedFieldsEntry): boolean =>
+    isSelfConflict(snapshot, [entry]) || (applier.manager === argoManager && entry.manager === argoDefaultManager);
+  return conflicts.filter(({ managers }) => !managers.every(isOwn));
+}
+
+/** Finds the fields that a patch overwrites. A replaced list is reported as a whole if other managers lose items. */
+function findOverwrittenByPatch(snapshot: Snapshot): readonly FieldConflict[] {
+  const { applier, live, names, object, kind } = snapshot;
+  const { result } = predict(snapshot);
+  if (live.state !== "live" || result === undefined) return [];
+  // Compare display names too, because Argo CD writes RBAC roles under a second field manager name.
+  const otherManagerEntries = live.live.managedFields.filter(
+    (entry) => !isEntryOfApplier(snapshot, entry) && getManagerDisplayName(entry, names) !== getClientSideToolName(applier, names),
+  );
+  const { modified, removed } = compare(withoutManagedFields(live.live.object), result.object, kind.type);
+  const overwrittenByPath = new Map<string, FieldConflict>();
+  for (const leaf of otherManagerEntries.length === 0 ? [] : [...iteratePaths(leaves(modified)), ...iteratePaths(leaves(removed))]) {
+    const managers = otherManagerEntries.filter((entry) => has(entry.fields, leaf));
+    const path = findExistingPathPrefix(object.value, leaf, kind.type);
+    const [liveValue, storedValue] = [live.live.object, result.object].map((value) => valueAtPath(value, path, kind.type));
+    // An empty string is not stored, but still overwrites the live value.
+    const sentValue = storedValue === undefined ? (valueAtPath(object.value, path, kind.type) ?? undefined) : storedValue;
+    // A field that the manifest lacks is removed rather than overwritten, unless it is inside a list that the patch replaces as a whole.
+    const isReplaced = path.length === leaf.length || (isList(sentValue) && !isListMergedByPatch(kind.type, path));
+    if (managers.length === 0 || !isReplaced || mayResolveToLiveValue(object, path, kind.type, liveValue)) continue;
+    if (
+      liveValue === undefined ||
+      sentValue === undefined ||
+      onlyAddsNewKeys(liveValue, sentValue, valueAtPath(snapshot.released ?? readLastAppliedObject(live.live), path, kind.type)) ||
+      findNotationDifferences(snapshot, path, liveValue, sentValue)
+    )
+      continue;
+    const owners = [...new Set([...(overwrittenByPath.get(printPath(path))?.managers ?? []), ...managers])];
+    overwrittenByPath.set(printPath(path), { path, managers: owners, live: liveValue, sent: sentValue, certainty: { kind: "certain" } });
+  }
+  return [...overwrittenByPath.values()];
+}
+
+/** Only adding keys to a map takes nothing from other managers, unless the last apply had them too: then they were removed since. */
+function onlyAddsNewKeys(valueBefore: Value, valueAfter: Value, lastApplied: Value | undefined): boolean {
+  if (!isMap(valueBefore) || !isMap(valueAfter)) return false;
+  const keepsAllEntries = [...valueBefore].every(([key, value]) => equalValues(value, valueAfter.get(key) ?? null));
+  return keepsAllEntries && [...valueAfter.keys()].every((key) => valueBefore.has(key) || valueAt(lastApplied, key) === undefined);
+}
+
+/** A field that causes a conflict or is silently taken from other managers. */
+export interface ContestedField {
+  readonly conflict: FieldConflict;
+  /** True if the apply takes the field instead of failing. */
+  readonly taken: boolean;
+}
+
+/** The conflict or silent overwrite at a path, if any. */
+export function findContestedField(snapshot: Snapshot, path: FieldPath): ContestedField | undefined {
+  return indexContestedFields(snapshot).get(printPath(path));
+}
+
+/** The conflict that fails the apply at a path, if any. */
+export function findConflict(snapshot: Snapshot, path: FieldPath): FieldConflict | undefined {
+  const contestedField = findContestedField(snapshot, path);
+  return contestedField?.taken === false ? contestedField.conflict : undefined;
+}
+
+const indexContestedFields = memoize((snapshot: Snapshot): ReadonlyMap<string, ContestedField> => {
+  const overwrittenFields = listOverwrittenFields(snapshot).map((conflict) => ({ conflict, taken: true }));
+  const conflictingFields = predict(snapshot).conflicts.map((conflict) => ({ conflict, taken: false }));
+  return new Map(
+    [...overwrittenFields, ...conflictingFields].map((contestedField) => [printPath(contestedField.conflict.path), contestedField]),
+  );
+});

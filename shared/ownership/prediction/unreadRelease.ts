@@ -1,0 +1,76 @@
+/** Finds what only Helm's last release can tell about an object, where the live object gives reason to ask. */
+
+import { lastAppliedPath } from "../../apply/lastApplied.ts";
+import type { ManagedFieldsEntry } from "../../apply/model.ts";
+import { endsInMergeKey, type FieldPath, fieldPath, isAtOrBelow } from "../../fieldpath/pathElement.ts";
+import { valueAt } from "../../fieldpath/value.ts";
+import { readReleaseAnnotations } from "../../manifest/helmMetadata.ts";
+import { findBundledKind, isBuiltInKind } from "../../schema/bundled.ts";
+import { valueAtPath } from "../../typed/atPath.ts";
+import { compareLiveValueWithDefault } from "../model/defaults.ts";
+import { getUpToDateLiveObject, type Snapshot } from "../model/snapshot.ts";
+import { getTrackingLabelManager, isMetadataAddedByManager } from "../owners/deployers.ts";
+import { getManagerTool, isHelmManager } from "../owners/managers.ts";
+import { getManagerRole } from "../owners/roles.ts";
+import { listOwnedPathsNotInManifest } from "./completeness.ts";
+import { findDroppedFields, predictObjectAfterApply } from "./fields/droppedFields.ts";
+
+function isInUnreadRelease({ applier, live, policy, released }: Snapshot): boolean {
+  if (!applier.decided || released !== undefined || (applier.with !== "helm3" && policy?.release === undefined)) return false;
+  return readReleaseAnnotations(getUpToDateLiveObject(live)) !== undefined;
+}
+
+/**
+ * Whether the fields that a client-side upgrade seems to remove may stay. They are estimated from Helm's managedFields entry, which also has
+ * what a failed upgrade set, while Helm removes only what the last deployed revision had.
+ */
+export function mayKeepEstimatedRemovals(snapshot: Snapshot): boolean {
+  const { applier, live, releaseHistory } = snapshot;
+  if (!applier.decided || applier.with !== "helm3" || !isInUnreadRelease(snapshot)) return false;
+  return releaseHistory !== "flawless" && valueAt(getUpToDateLiveObject(live), "metadata", "generation") !== 1;
+}
+
+/**
+ * The fields of other managers that a client-side upgrade deletes if the last release had them. Whoever changes a value takes it out of
+ * Helm's entry. Controllers mostly write fields of their own, so theirs count only while the chart changes the object.
+ */
+export function listFieldsHelm3MayRemove(snapshot: Snapshot, isChanged: boolean): readonly FieldPath[] {
+  const { applier, live, kind } = snapshot;
+  if (!applier.decided || applier.with !== "helm3" || live.state !== "live" || !isInUnreadRelease(snapshot)) return [];
+  if (kind.schemaSource === "deduced" || snapshot.duplicates !== undefined) return [];
+  const mayHaveTakenFields = (entry: ManagedFieldsEntry): boolean => {
+    const role = getManagerRole(snapshot, entry);
+    return (
+      entry.subresource === "" && role !== "own" && (role !== "controller" || (isChanged && getManagerTool(entry.manager) !== "kubernetes"))
+    );
+  };
+  const knownRemovals = findDroppedFields(snapshot).removed.map(({ path }) => path);
+  // What goes anyway, such as the keys below a null, does not depend on the release.
+  const objectAfter = predictObjectAfterApply(snapshot);
+  return live.live.managedFields
+    .filter(mayHaveTakenFields)
+    .flatMap((entry) => listOwnedPathsNotInManifest(snapshot, entry))
+    .filter((path) => ![...neverRenderedPaths, ...knownRemovals].some((other) => isAtOrBelow(path, other)))
+    .filter((path) => !isMetadataAddedByManager(getTrackingLabelManager(applier), path))
+    .filter((path) => objectAfter === undefined || valueAtPath(objectAfter, path, kind.type) !== undefined)
+    .filter((path) => compareLiveValueWithDefault(snapshot, path) === "other")
+    .map((path) => (endsInMergeKey(path) ? path.slice(0, -1) : path));
+}
+
+const neverRenderedPaths: readonly FieldPath[] = [
+  lastAppliedPath,
+  fieldPath("status"),
+  fieldPath("metadata", "finalizers"),
+  fieldPath("metadata", "ownerReferences"),
+  fieldPath("spec", "template", "metadata", "annotations", "kubectl.kubernetes.io/restartedAt"),
+];
+
+/** The API version at which Helm last wrote the object, if the cluster no longer serves it. A release that still names it cannot be upgraded. */
+export function findUnservedVersionOfRelease(snapshot: Snapshot): string | undefined {
+  const { live, kind, object } = snapshot;
+  if (live.state !== "live" || !isInUnreadRelease(snapshot)) return undefined;
+  const versions = live.live.managedFields.flatMap(({ manager, apiVersion }) => (isHelmManager(manager) ? apiVersion : []));
+  const isUnserved = (apiVersion: string): boolean =>
+    isBuiltInKind(object) ? findBundledKind(apiVersion, object.kind) === undefined : kind.served?.includes(apiVersion) === false;
+  return versions.includes(object.apiVersion) ? undefined : versions.find(isUnserved);
+}

@@ -1,0 +1,46 @@
+/**
+ * Finds the request that decides an apply's result, where the deployer sends more than one. Flux dry-runs an object before it adopts
+ * kubectl's fields, and under `force` it answers a refusal by deleting the object and creating it again.
+ */
+
+import type { FieldPath } from "../../fieldpath/pathElement.ts";
+import { hasPlaceholderAtOrBelow } from "../../manifest/placeholders.ts";
+import { memoize } from "../../util/collections.ts";
+import type { Snapshot } from "../model/snapshot.ts";
+import { isEntryAdoptedByApplier } from "../owners/deployers.ts";
+import { predict } from "../prediction/predict.ts";
+import { findExclusiveFieldPairs } from "./excludedFields.ts";
+import { findInvalidFields } from "./validation/invalidFields.ts";
+
+/** Returns the snapshot of a refused dry run, or of the creation that follows a deletion. Otherwise returns the snapshot itself. */
+export const getDecisiveSnapshot: (snapshot: Snapshot) => Snapshot = memoize((snapshot) => {
+  const { live, policy } = snapshot;
+  if (live.state !== "live" || live.stale !== undefined || policy === undefined) return snapshot;
+  const toCreation = (because: string, refusedSnapshot?: Snapshot): Snapshot => ({
+    ...snapshot,
+    live: { state: "absent", source: live.source },
+    deletedFirst: { live: live.live.object, because, refusedSnapshot },
+  });
+  if (policy.recreation?.when === "reinstalled") return toCreation(policy.recreation.because);
+  const dryRun = withoutLateAdoption(snapshot);
+  const recreatesIfInvalid = policy.recreation?.when === "invalid";
+  if ((dryRun === snapshot && !recreatesIfInvalid) || listInvalidPaths(dryRun).length === 0) return snapshot;
+  // The server reports a wrong type as an internal error, which force does not answer.
+  return policy.recreation && recreatesIfInvalid && predict(dryRun).verdict !== "refused"
+    ? toCreation(policy.recreation.because, dryRun)
+    : dryRun;
+});
+
+function withoutLateAdoption(snapshot: Snapshot): Snapshot {
+  const { live, policy } = snapshot;
+  if (live.state !== "live" || policy?.managerAdoption?.followsDryRun !== true) return snapshot;
+  const adoptsEntries = live.live.managedFields.some((entry) => isEntryAdoptedByApplier(snapshot, entry));
+  return adoptsEntries ? { ...snapshot, policy: { ...policy, managerAdoption: undefined } } : snapshot;
+}
+
+/** The fields for which the API server's validation rejects the merged object. */
+export function listInvalidPaths(snapshot: Snapshot): readonly FieldPath[] {
+  return [...findExclusiveFieldPairs(snapshot).filter(({ mayBeRemoved }) => !mayBeRemoved), ...findInvalidFields(snapshot)]
+    .map(({ path }) => path)
+    .filter((path) => !hasPlaceholderAtOrBelow(snapshot.object, path, snapshot.kind.type));
+}

@@ -1,0 +1,65 @@
+/**
+ * Finds mutually exclusive fields of built-in kinds that an apply brings together: one that the manifest sets, and
+ * one that it leaves out and that stays because another manager or nobody owns it. No schema declares these pairs;
+ * the API server refuses the merged object. Invariant: only pairs that were tried on a real server are known. A pair
+ * within the manifest itself is an invalid field.
+ */
+
+import type { ManagedFieldsEntry } from "../../apply/model.ts";
+import { type FieldPath, field } from "../../fieldpath/pathElement.ts";
+import { isMap, type ValueMap } from "../../fieldpath/value.ts";
+import { valueAtPath } from "../../typed/atPath.ts";
+import { memoize } from "../../util/collections.ts";
+import type { Snapshot } from "../model/snapshot.ts";
+import { listOwnersAtOrBelow } from "../owners/owners.ts";
+import { listChangedFields } from "../prediction/fields/changedFields.ts";
+import { exclusionRulesByStruct, type MutualExclusionRule } from "./validation/exclusions.ts";
+import { getUnversionedGoStructName, isUnset } from "./validation/model.ts";
+
+/** The mutually exclusive field pairs that the apply would produce, in manifest order. Memoized. */
+export const findExclusiveFieldPairs: (snapshot: Snapshot) => readonly ExclusiveFieldPair[] = memoize((snapshot) => {
+  const { object, kind, live, applier, released } = snapshot;
+  if (live.state !== "live") return [];
+  const { live: liveObject } = live;
+  const isLastReleaseUnknown = applier.decided && applier.with === "helm3" && released === undefined;
+  return listChangedFields(snapshot).flatMap(({ path, type, after }) => {
+    const rule = exclusionRulesByStruct.get(getUnversionedGoStructName(type));
+    const sentValue = rule === undefined ? undefined : valueAtPath(object.value, path, kind.type);
+    if (rule === undefined || !isMap(sentValue) || !isMap(after)) return [];
+    return findPairsViolatingExclusion(path, sentValue, after, rule).map((pair) => {
+      const keepers = listOwnersAtOrBelow(liveObject, pair.stays, kind.type);
+      return { ...pair, keepers, mayBeRemoved: isLastReleaseUnknown && keepers.some(({ manager }) => manager !== applier.manager) };
+    });
+  });
+});
+
+/** A manifest field and an incompatible live field that the apply does not remove. */
+interface ExclusiveFieldPair {
+  readonly path: FieldPath;
+  readonly stays: FieldPath;
+  /** The managers that own the remaining field or its descendants; empty if it is unowned. */
+  readonly keepers: readonly ManagedFieldsEntry[];
+  /** Helm 3 removes a field that its last release had, whoever owns it now. Without that release, another manager's field may not stay. */
+  readonly mayBeRemoved: boolean;
+}
+
+export const unknownRemovalCaveat = "Helm 3 removes only the fields of the last release, which was not read";
+
+function findPairsViolatingExclusion(
+  path: FieldPath,
+  sentMap: ValueMap,
+  mergedMap: ValueMap,
+  rule: MutualExclusionRule,
+): readonly Pick<ExclusiveFieldPair, "path" | "stays">[] {
+  const isSent = (name: string): boolean => !isUnset(sentMap.get(name));
+  const remainsFromLive = (name: string): boolean => !isSent(name) && !isUnset(mergedMap.get(name));
+  const toChildPath = (name: string): FieldPath => [...path, field(name)];
+  if ("oneOf" in rule) {
+    const [sentField, remainingField] = [rule.oneOf.find(isSent), rule.oneOf.find(remainsFromLive)];
+    return sentField === undefined || remainingField === undefined
+      ? []
+      : [{ path: toChildPath(sentField), stays: toChildPath(remainingField) }];
+  }
+  const isViolated = sentMap.get(rule.field) === rule.is && remainsFromLive(rule.excludes);
+  return isViolated ? [{ path: toChildPath(rule.field), stays: toChildPath(rule.excludes) }] : [];
+}

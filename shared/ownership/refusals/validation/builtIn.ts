@@ -1,0 +1,102 @@
+/**
+ * Models part of the API server's validation of built-in kinds, organized by Go struct. The OpenAPI schemas describe little of this
+ * validation.
+ * Invariant: every error was seen on a real server. The tables were recorded from one (test/cluster/tables).
+ */
+
+import { parseJson } from "../../../fieldpath/json.ts";
+import { quoteAsGo } from "../../../fieldpath/printPath.ts";
+import { isMap, type ValueMap } from "../../../fieldpath/value.ts";
+import { isBase64SchemaField } from "../../../schema/base64Fields.ts";
+import type { SchemaType } from "../../../schema/model.ts";
+import data from "../../../schema/required.json" with { type: "json" };
+import { isInvalidBase64 } from "../../model/secrets.ts";
+import { conditionalValidatorsByStruct } from "./conditionalFields.ts";
+import { unionFieldsByStruct, validateMutuallyExclusiveFields } from "./exclusions.ts";
+import { validateFieldFormats } from "./formats.ts";
+import { validateMetadataKeys } from "./keys.ts";
+import {
+  createFieldError,
+  createNotAllowedError,
+  type FieldUnderValidation,
+  getUnversionedGoStructName,
+  type InvalidField,
+  requireAnyOf,
+  type ValidatorsByStruct,
+} from "./model.ts";
+import { otherKindValidators, validateLabels } from "./otherKinds.ts";
+import { workloadValidators } from "./workloads.ts";
+
+/**
+ * Keyed by type and field. `required`: the server's error for a new object without the field, or "" if it reports further errors.
+ * `allowed`: the valid values, as the server lists them.
+ */
+export interface RecordedValidationRules {
+  readonly version: string;
+  readonly required: TextByTypeAndField;
+  readonly allowed: TextByTypeAndField;
+}
+
+type TextByTypeAndField = Readonly<Record<string, Readonly<Record<string, string>>>>;
+
+const recordedValidationRules: RecordedValidationRules = data;
+
+function getRuleTextsByField(types: TextByTypeAndField, { type: { named = "" } }: SchemaType): Readonly<Record<string, string>> {
+  return Object.hasOwn(types, named) ? (types[named] ?? {}) : {};
+}
+
+/** The required fields of a built-in struct, each with the server's error for omitting it. */
+export function listRequiredFields(type: SchemaType): Iterable<readonly [field: string, serverError: string]> {
+  return Object.entries(getRuleTextsByField(recordedValidationRules.required, type));
+}
+
+/** Validates a built-in struct, except for required fields. */
+export function* validateBuiltInStruct(node: FieldUnderValidation, value: ValueMap): Iterable<InvalidField> {
+  yield* validateEnums(node, value);
+  yield* validateBase64(node, value);
+  yield* validateFieldFormats(node, value);
+  yield* validateMutuallyExclusiveFields(node, value);
+  const structName = getUnversionedGoStructName(node.type);
+  for (const validator of validatorsByStruct.get(structName) ?? []) yield* validator(node, value);
+  for (const validator of conditionalValidatorsByStruct.get(structName) ?? []) yield* validator(node, value);
+}
+
+/** Reports unsupported enum values in a built-in kind. */
+function* validateEnums(node: FieldUnderValidation, value: ValueMap): Iterable<InvalidField> {
+  for (const [key, allowedValuesText] of Object.entries(getRuleTextsByField(recordedValidationRules.allowed, node.type))) {
+    const text = value.get(key);
+    if (typeof text !== "string" || text === "" || allowedValuesText.split(", ").includes(quoteAsGo(text))) continue;
+    if (isMap(node.live) && node.live.get(key) === text) continue;
+    const serverError = `Unsupported value: ${quoteAsGo(text)}: supported values: ${allowedValuesText}`;
+    yield createNotAllowedError(node, key, { value: text, keyword: "enum", bound: parseJson(`[${allowedValuesText}]`).value, serverError });
+  }
+}
+
+/** Reports byte fields that are not valid base64. */
+function* validateBase64(node: FieldUnderValidation, value: ValueMap): Iterable<InvalidField> {
+  const problem = { kind: "noBase64" } as const;
+  for (const [key, bytes] of value) {
+    if (!isBase64SchemaField(node.type.type.named, key)) continue;
+    if (typeof bytes === "string" && isInvalidBase64(bytes)) yield createFieldError(node, key, "", problem);
+    for (const [name, text] of isMap(bytes) ? bytes : [])
+      if (typeof text === "string" && isInvalidBase64(text)) yield createFieldError(node, [key, name], "", problem);
+  }
+}
+
+const commonValidators: ValidatorsByStruct = {
+  ...Object.fromEntries(
+    Object.entries(unionFieldsByStruct).map(([type, fields]) => [
+      type,
+      [requireAnyOf(fields, type.endsWith("Source") ? "" : "Required value: must specify a handler type")],
+    ]),
+  ),
+  "apimachinery.pkg.apis.meta.ObjectMeta": [validateMetadata],
+};
+
+const validatorsByStruct = new Map(Object.entries({ ...commonValidators, ...workloadValidators, ...otherKindValidators }));
+
+/** Validates the labels and annotation keys in the ObjectMeta of an object or template. */
+export function* validateMetadata(node: FieldUnderValidation, metadata: ValueMap): Iterable<InvalidField> {
+  yield* validateLabels(node, metadata);
+  yield* validateMetadataKeys(node, metadata);
+}

@@ -1,0 +1,49 @@
+/** Whether a claim may grow. Counterpart in Go: the admission plugin PersistentVolumeClaimResize. */
+import { compareQuantities } from "../../../apply/quantity.ts";
+import { type FieldPath, fieldPath } from "../../../fieldpath/pathElement.ts";
+import { stringAt, type Value, valueAt } from "../../../fieldpath/value.ts";
+import { getUpToDateLiveObject, type Snapshot } from "../../model/snapshot.ts";
+import { predictObjectAfterApply } from "../../prediction/fields/droppedFields.ts";
+import { findImmutableFieldChanges } from "./immutable.ts";
+
+const sizeKeys = ["spec", "resources", "requests", "storage"];
+export const claimSizePath: FieldPath = fieldPath(...sizeKeys);
+
+export interface ClaimGrowth {
+  readonly from: Value;
+  readonly to: Value;
+  /** Empty for a claim without a class. */
+  readonly className: string;
+  readonly obstacle: NonNullable<Snapshot["storageClass"]> | "none";
+}
+
+/** Returns the class of a live claim that the manifest enlarges. Undefined if it does not, or if the class is not known. */
+export function findClassOfGrowingClaim(manifest: Value | undefined, claim: Value | undefined): string | undefined {
+  const [size, liveSize] = [manifest, claim].map((object) => String(valueAt(object, ...sizeKeys)));
+  const phase = stringAt(claim, "status", "phase");
+  // Validation refuses any other size for a claim that is not bound.
+  if (stringAt(claim, "kind") !== "PersistentVolumeClaim" || (phase ?? "Bound") !== "Bound") return undefined;
+  if ((compareQuantities(size ?? "", liveSize ?? "") ?? 0) <= 0) return undefined;
+  const name = stringAt(claim, "metadata", "annotations", "volume.beta.kubernetes.io/storage-class");
+  // A claim without a status was never stored, so it may yet get the default class.
+  return name ?? stringAt(claim, "spec", "storageClassName") ?? (phase === undefined ? undefined : "");
+}
+
+/** Describes a growth that the claim's class does not allow, or is not known to. */
+export function findDoubtfulClaimGrowth(snapshot: Snapshot): ClaimGrowth | undefined {
+  const { object, live, storageClass = "unread", policy, applier } = snapshot;
+  if (object.kind !== "PersistentVolumeClaim" || storageClass === "expands" || !applier.decided || snapshot.kind.schemaSource === "deduced")
+    return undefined;
+  const [claim, claimAfter] = [getUpToDateLiveObject(live), predictObjectAfterApply(snapshot)];
+  const className = findClassOfGrowingClaim(claimAfter, claim);
+  // Validation comes first, and a deployer that answers it with a new claim expands nothing.
+  if (className === undefined || policy?.recreation?.recreatesOnEveryApply || findImmutableFieldChanges(snapshot).length > 0)
+    return undefined;
+  const [from = null, to = null] = [claim, claimAfter].map((version) => valueAt(version, ...sizeKeys));
+  return { from, to, className, obstacle: className === "" ? "none" : storageClass };
+}
+
+/** The server answers "forbidden", on which no deployer's force recreates the claim. */
+export function isGrowthRefused(growth: ClaimGrowth | undefined): boolean {
+  return growth !== undefined && ["none", "fixed", "missing"].includes(growth.obstacle);
+}

@@ -1,0 +1,167 @@
+/**
+ * Builds kubectl command lines for the user to review, copy and run.
+ * Invariants: every argument is quoted for a POSIX shell and is also inert in PowerShell and fish. No command is produced if it would
+ * contain terminal control or hidden characters. A command can change only the intended object: it names the context and namespace that the
+ * object was read from, and a patch for a saved object, whose context is unknown, tests the uid.
+ */
+
+import { kubectlManager } from "../../apply/lastApplied.ts";
+import { equalValues } from "../../fieldpath/compare.ts";
+import { printJson } from "../../fieldpath/json.ts";
+import { toJsonPointer } from "../../fieldpath/jsonPointer.ts";
+import type { FieldPath } from "../../fieldpath/pathElement.ts";
+import { stringAt, type Value } from "../../fieldpath/value.ts";
+import { type KeyPath, valueAtKeyPath } from "../../manifest/setValue.ts";
+import type { CommandEffect } from "../model/commandEffect.ts";
+import type { AdvisedCommand, PatchCommand } from "../model/finding.ts";
+import type { LiveObject, LiveSource, Snapshot } from "../model/snapshot.ts";
+
+/** The cluster and namespace that a command targets. */
+export interface KubectlTarget {
+  readonly source: LiveSource;
+  readonly namespace: string | undefined;
+}
+
+/** A command target with the up-to-date live object. */
+export interface KubectlObjectTarget extends KubectlTarget {
+  readonly live: LiveObject;
+}
+
+/** Returns undefined if no command is safe: the object's current state is unknown, or it was saved without its uid. */
+export function toKubectlObjectTarget({ live }: Pick<Snapshot, "live">): KubectlObjectTarget | undefined {
+  if (live.state !== "live" || live.stale !== undefined || live.live.problems.length > 0) return undefined;
+  if (live.source.from === "file" && getUid(live.live) === undefined) return undefined;
+  return { live: live.live, source: live.source, namespace: stringAt(live.live.object, "metadata", "namespace") };
+}
+
+/** The common target of a file's objects, or undefined if one command cannot cover them all. */
+export function findCommonKubectlTarget(objects: readonly Pick<Snapshot, "live">[]): KubectlTarget | undefined {
+  const sources = objects.map(({ live }) =>
+    (live.state === "live" || live.state === "absent") && live.source.from === "cluster" ? live.source : undefined,
+  );
+  const [source] = sources;
+  if (source === undefined || !sources.every((objectSource) => objectSource?.context === source.context)) return undefined;
+  const namespaces = new Set(sources.flatMap((objectSource) => objectSource?.namespace ?? []));
+  // `--namespace` takes only one namespace. Objects in several namespaces can share a command only if each sets its own.
+  if (namespaces.size > 1 && sources.some((objectSource) => objectSource?.namespaceAssumed)) return undefined;
+  const [namespace] = namespaces.size === 1 ? namespaces : [];
+  return { source, namespace };
+}
+
+/** The cluster that a command must name. Empty for a saved object and for the base of a change, whose cluster is not known. */
+export function getCommandContext(source: LiveSource | undefined): { readonly kubeconfig?: string | undefined; readonly context?: string } {
+  return source?.from === "cluster" && !source.isSimulated ? source : {};
+}
+
+/** Builds a kubectl command line, or returns undefined if it contains unsafe characters. */
+export function composeKubectlCommand({ source, namespace }: KubectlTarget, args: readonly string[]): string | undefined {
+  const { kubeconfig, context } = getCommandContext(source);
+  const targetFlags = [
+    ...(kubeconfig === undefined ? [] : [`--kubeconfig=${kubeconfig}`]),
+    ...(context === undefined ? [] : [`--context=${context}`]),
+    ...(namespace === undefined ? [] : [`--namespace=${namespace}`]),
+  ];
+  return composeCommandLine(["kubectl", ...args, ...targetFlags]);
+}
+
+/** A finding's command; undefined if no safe line could be built. */
+export function toAdvisedCommand(
+  source: LiveSource,
+  purpose: string,
+  line: string | undefined,
+  effect: CommandEffect,
+): AdvisedCommand | undefined {
+  return line === undefined ? undefined : { line, purpose, effect, lacksContext: getCommandContext(source).context === undefined };
+}
+
+/** Builds the server-side apply command for a field manager. `source`: kubectl's input flag and its argument. */
+export function composeApplyCommand(
+  target: KubectlTarget,
+  { manager, force, source }: { readonly manager: string; readonly force: boolean; readonly source: readonly ["-f" | "-k", string] },
+): string | undefined {
+  const managerFlags = manager === kubectlManager ? [] : [`--field-manager=${manager}`];
+  return composeKubectlCommand(target, ["apply", "--server-side", ...(force ? ["--force-conflicts"] : []), ...managerFlags, ...source]);
+}
+
+/** Quotes and joins the words of a shell command, without a newline that would run it when pasted. Undefined if it has unsafe characters. */
+export function composeCommandLine(words: readonly string[]): string | undefined {
+  const line = words.map(quoteShellWord).join(" ");
+  return unsafeCharacterPattern.test(line) ? undefined : line;
+}
+
+/** The parts of a command that sends a JSON patch. Undefined if the object's name is not safe on a command line. */
+export function toPatchCommand(
+  target: KubectlObjectTarget,
+  operations: readonly Value[],
+  undoOperations?: readonly Value[],
+): PatchCommand | undefined {
+  const lineWithoutPatch = composeKubectlCommand(target, ["patch", formatResourceArgument(target), "--type=json"]);
+  if (lineWithoutPatch === undefined) return undefined;
+  const { live, namespace } = target;
+  return {
+    object: { kind: stringAt(live.object, "kind") ?? "", namespace, name: stringAt(live.object, "metadata", "name") ?? "" },
+    lineWithoutPatch,
+    body: printJson(addUidTest(target, operations)),
+    undoBody: undoOperations && printJson(addUidTest(target, undoOperations)),
+  };
+}
+
+/** The context of an object that was saved to a file is not known, so its patch first tests the uid. */
+function addUidTest({ source, live }: KubectlObjectTarget, operations: readonly Value[]): readonly Value[] {
+  const uid = source.from === "file" ? getUid(live) : undefined;
+  if (uid === undefined) return operations;
+  const uidTest = createPatchOperation("test", ["metadata", "uid"], uid);
+  return [uidTest, ...operations.filter((operation) => !equalValues(operation, uidTest))];
+}
+
+/** A finding's command that sends a JSON patch. The patch is its own model. */
+export function buildPatchCommand(
+  target: KubectlObjectTarget,
+  purpose: string,
+  operations: readonly Value[],
+  undoOperations?: readonly Value[],
+): AdvisedCommand | undefined {
+  const patch = toPatchCommand(target, operations, undoOperations);
+  if (patch === undefined) return undefined;
+  const line = composeKubectlCommand(target, ["patch", formatResourceArgument(target), "--type=json", "-p", patch.body]);
+  const command = toAdvisedCommand(target.source, purpose, line, { kind: "jsonPatch", operations });
+  return command && { ...command, patch };
+}
+
+export function getUid({ object }: LiveObject): string | undefined {
+  return stringAt(object, "metadata", "uid");
+}
+
+/** An operation of a JSON patch (RFC 6902). `pathSegments`: the path to the value, as map keys and list indexes. */
+export function createPatchOperation(op: "test" | "add" | "replace" | "remove", pathSegments: KeyPath, value?: Value): Value {
+  const path = toJsonPointer(pathSegments);
+  return new Map<string, Value>([["op", op], ["path", path], ...(value === undefined ? [] : [["value", value] as const])]);
+}
+
+/** The object's name as kubectl's commands take it: "configmap/web", "Deployment.v1.apps/web". */
+export function formatResourceArgument({ live }: Pick<KubectlObjectTarget, "live">): string {
+  const [kind = "", apiVersion = "", name = ""] = [["kind"], ["apiVersion"], ["metadata", "name"]].map((path) =>
+    stringAt(live.object, ...path),
+  );
+  const [group, version] = apiVersion.split("/");
+  return `${version === undefined ? kind.toLowerCase() : `${kind}.${version}.${group}`}/${name}`;
+}
+
+/** Quotes a word. PowerShell also ends a single-quoted string at the typographic quotes U+2018 to U+201B. */
+function quoteShellWord(word: string): string {
+  return /^[\w@%+=:,./-]+$/.test(word) ? word : `'${word.replace(/['\u2018-\u201b]/g, `'"$&"'`)}'`;
+}
+
+/** Control characters that could end a paste early, formatting characters that disguise a line, and quotes that fish reads as escaped. */
+const unsafeCharacterPattern = /[\p{Cc}\p{Cf}\p{Zl}\p{Zp}]|\\'/u;
+
+/** A JSON patch addresses a list item by its index, so these operations test the merge keys of the items on `path`, whose key path is `keys`. */
+export function createMergeKeyTests(root: Value, path: FieldPath, keys: KeyPath): readonly Value[] {
+  return path.flatMap((element, depth) =>
+    (element.kind === "key" ? element.keys : []).flatMap(({ name }) => {
+      const mergeKeyPath = [...keys.slice(0, depth + 1), name];
+      const value = valueAtKeyPath(root, mergeKeyPath);
+      return value === undefined ? [] : [createPatchOperation("test", mergeKeyPath, value)];
+    }),
+  );
+}

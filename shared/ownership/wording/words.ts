@@ -1,0 +1,157 @@
+/**
+ * Formats objects, owners, fields and values consistently for all messages and hovers. Callers build the sentences. The
+ * output is plain text and must be escaped for Markdown.
+ */
+
+import { kubectlManager } from "../../apply/lastApplied.ts";
+import type { ManagerIdentity } from "../../apply/model.ts";
+import type { FieldPath, PathElement } from "../../fieldpath/pathElement.ts";
+import { printPathElement } from "../../fieldpath/printPath.ts";
+import { isCollection, isList, type Value } from "../../fieldpath/value.ts";
+import { formatAge, formatCount, formatList, truncate } from "../../util/text.ts";
+import type { FindingStatement, FindingVerdict } from "../model/finding.ts";
+import { readMaskedByteLength } from "../model/secrets.ts";
+import type { LiveLookupResult, LiveSource, Snapshot } from "../model/snapshot.ts";
+import { getManagerDisplayName } from "../owners/managers.ts";
+import { isEntryOfApplier } from "../owners/owners.ts";
+
+/** An object's display name, "Deployment shop/web", for messages that name the context. An assumed namespace is shown with its source. */
+export function getObjectNameWithoutContext({ object, live, kind }: Pick<Snapshot, "object" | "live" | "kind">): string {
+  const name = object.name ?? object.generateName ?? "";
+  const source = "source" in live && live.source.from === "cluster" ? live.source : undefined;
+  if (kind.namespaced && source?.namespaceAssumed) {
+    const namespace = source.namespace ?? "default";
+    return `${object.kind} ${name} (namespace ${namespace}, ${describeNamespaceOrigin(source)})`;
+  }
+  return formatObjectKey({ kind: object.kind, namespace: kind.namespaced ? object.namespace : undefined, name });
+}
+
+/** Formats an object's kind, namespace and name, such as "Deployment shop/web". */
+export function formatObjectKey(key: { readonly kind: string; readonly namespace: string | undefined; readonly name: string }): string {
+  return `${key.kind} ${key.namespace === undefined ? "" : `${key.namespace}/`}${key.name}`;
+}
+
+/**
+ * Lists owners for a sentence: "the autoscaler", "Flux and kubectl edit". The file's applier is always "this file".
+ * `max` as in `formatList`.
+ */
+export function formatOwnerNames(snapshot: Pick<Snapshot, "applier" | "names">, owners: readonly ManagerIdentity[], max?: number): string {
+  return formatList(
+    [...new Set(owners.map((owner) => (isEntryOfApplier(snapshot, owner) ? "this file" : getManagerDisplayName(owner, snapshot.names))))],
+    max,
+  );
+}
+
+/**
+ * The verdict for an error that only server-side apply raises: `failsServerSide` instead of `fails` if the applier is unknown or is
+ * inferred to be kubectl, whose user chooses the apply method per command.
+ */
+export function getServerSideFailureVerdict({ applier }: Pick<Snapshot, "applier">): FindingVerdict {
+  const mayBeClientSide = !applier.decided || (applier.inferred && applier.manager === kubectlManager);
+  return mayBeClientSide ? "failsServerSide" : "fails";
+}
+
+/** Describes the evidence for a candidate when the applier is unknown. */
+export function describeLikelyApplier({ manager, fields: fieldCount }: { readonly manager: string; readonly fields: number }): string {
+  return `"${manager}" set ${formatCount(fieldCount, "field")} of it`;
+}
+
+export function describeUnknownApplier({ isExempt, evidence }: { readonly isExempt?: true; readonly evidence: string }): string {
+  return isExempt ? `It is not applied: ${evidence}` : `Who applies this file is not known: ${evidence}`;
+}
+
+/** Describes where a live object was read, such as "context prod, namespace shop" or "the live object saved in live/web.yaml". */
+export function describeLiveSource(source: LiveSource): string {
+  if (source.from === "file") return `the live object saved in ${source.file}`;
+  if (source.namespace === undefined) return `context ${source.context}`;
+  return source.namespaceAssumed
+    ? `context ${source.context}, namespace ${source.namespace} (${describeNamespaceOrigin(source)})`
+    : `context ${source.context}, namespace ${source.namespace}`;
+}
+
+/** Describes where an assumed namespace comes from, such as "from context prod". */
+export function describeNamespaceOrigin({
+  context,
+  contextAssumed,
+  namespaceFrom,
+}: Extract<LiveSource, { readonly from: "cluster" }>): string {
+  const contextNote = contextAssumed ? `, in context ${context}` : "";
+  switch (namespaceFrom) {
+    case "path":
+      return `from .field-ownership.yaml${contextNote}`;
+    case "setting":
+      return `as configured${contextNote}`;
+    case "default":
+      return `since context ${context} names none`;
+    case "pod":
+      return "the pod's own";
+    default:
+      return `from context ${context}`;
+  }
+}
+
+/**
+ * Describes why a live object may be out of date, such as "stale, read 5 minutes ago: 10.0.0.1:6443 cannot be reached". Undefined if it is
+ * not stale.
+ */
+export function describeStaleness(live: LiveLookupResult, now: number): string | undefined {
+  if (live.state !== "live" || live.stale === undefined) return undefined;
+  return `stale, read ${formatAge(live.readAt, now)}: ${live.stale.message}`;
+}
+
+/** Describes when the live object was read ("read 5 minutes ago") or, for a saved object, when its file was written. */
+export function describeReadTime({ source, readAt }: Extract<LiveLookupResult, { readonly state: "live" }>, now: number): string {
+  return source.from === "file" ? `written ${formatAge(readAt, now)}` : `read ${formatAge(readAt, now)}`;
+}
+
+export const ignoredStatusStatement: FindingStatement = { verdict: "ignores", detail: "status: only controllers write it" };
+
+/** A short field name for use next to its line: `replicas`, `data.level`, or from the innermost list item, `containers[web].image`. */
+export function formatShortFieldPath(path: FieldPath): string {
+  const lastItemIndex = path.findLastIndex(({ kind }) => kind !== "field");
+  const start =
+    lastItemIndex < 1 ? path.findLastIndex((step) => step.kind === "field" && /^(spec|metadata)$/.test(step.name)) + 1 : lastItemIndex - 1;
+  const steps = path.slice(Math.min(start, path.length - 1));
+  return steps.map(formatShortPathElement).join("").replace(/^\./, "");
+}
+
+function formatShortPathElement(step: PathElement): string {
+  if (step.kind === "field" || step.kind === "index") return printPathElement(step);
+  const values = step.kind === "value" ? [step.value] : step.keys.map(({ value }) => value);
+  const name = values.map((value) => (typeof value === "string" ? value : formatShortValue(value))).join("/");
+  return `[${truncate(name, maxItemNameLength)}]`;
+}
+
+/** Item names can be truncated because the diagnostic's range identifies the item. */
+const maxItemNameLength = 30;
+
+/** A value in one short line, as compact JSON. Secret values print as their length. */
+export function formatShortValue(value: Value, maxLength = 60): string {
+  const text = printValueWithinLength(value, maxLength);
+  if (text.length <= maxLength) return text;
+  return typeof value === "string" ? `${text.slice(0, maxLength - 2)}…"` : `${text.slice(0, maxLength - 1)}…`;
+}
+
+/** Prints a value, and stops traversing it once the length budget is used up. */
+function printValueWithinLength(value: Value, lengthBudget: number): string {
+  if (typeof value === "string") {
+    const byteCount = readMaskedByteLength(value);
+    return byteCount === undefined ? JSON.stringify(value.slice(0, lengthBudget + 1)) : `(hidden, ${formatCount(byteCount, "byte")})`;
+  }
+  if (!isCollection(value)) return String(value);
+  let text = isList(value) ? "[" : "{";
+  for (const [key, item] of value.entries()) {
+    if (text.length > lengthBudget) break;
+    text += `${text.length === 1 ? "" : ", "}${isList(value) ? "" : `${key}: `}${printValueWithinLength(item, lengthBudget - text.length)}`;
+  }
+  return text + (isList(value) ? "]" : "}");
+}
+
+/** How a field manager wrote: "Apply" or "Update", and through a subresource "by scaling" or "status update". */
+export function describeWriteMethod({ operation, subresource }: Pick<ManagerIdentity, "operation" | "subresource">): string {
+  if (subresource === "") return operation;
+  return subresource === "scale" ? "by scaling" : `${subresource} ${operation.toLowerCase()}`;
+}
+
+/** The note on an error that the change under review does not cause. */
+export const oldErrorNote = "The base has this error too";
