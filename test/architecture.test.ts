@@ -11,6 +11,10 @@ const foundation = [
 ];
 const belowFrontEnds = ["shared/", "node:", ...["io", "checks", "repository", "unit", "commit"].map((group) => `server/${group}/`)];
 
+/** The folders of `shared/ownership`, from the bottom. Each may import those before it. */
+const ownershipLayers = ["model", "owners", "wording", "prediction", "refusals", "consequences"].map((name) => `shared/ownership/${name}/`);
+const belowOwnership = ["util", "fieldpath", "schema", "typed", "apply", "clientside", "yaml", "manifest"].map((name) => `shared/${name}/`);
+
 /**
  * The import rules as data (the table of ARCHITECTURE.md). A module may always import itself. An entry that ends in `/` is a
  * module and all below it, one that ends in `.ts` a single file, anything else a package (`node:` is any of Node's).
@@ -24,7 +28,9 @@ const mayImport: Record<string, readonly string[]> = {
   "shared/clientside/": ["shared/util/", "shared/fieldpath/", "shared/schema/", "shared/typed/", "shared/apply/"],
   "shared/yaml/": ["shared/util/", "shared/fieldpath/"],
   "shared/manifest/": ["shared/util/", "shared/fieldpath/", "shared/schema/", "shared/typed/", "shared/yaml/", "yaml"],
-  "shared/ownership/": ["shared/"],
+  ...Object.fromEntries(
+    ownershipLayers.map((layer, index) => [layer, [...belowOwnership, "shared/intents.ts", ...ownershipLayers.slice(0, index)]]),
+  ),
   "shared/changeBase.ts": [],
   "shared/messages.ts": [],
   "shared/intents.ts": [],

@@ -9,7 +9,7 @@ import { endsInMergeKey, type FieldPath } from "../../fieldpath/pathElement.ts";
 import type { ManifestObject } from "../../manifest/model.ts";
 import { findBundledKind } from "../../schema/bundled.ts";
 import { typeAtPath } from "../../typed/atPath.ts";
-import { listRequiredFields } from "../refusals/validation/builtIn.ts";
+import { listRequiredFields } from "../model/recordedValidation.ts";
 
 /** Whether the object needs this field to be valid on its own. */
 export function isRequiredField({ apiVersion, kind }: ManifestObject, path: FieldPath): boolean {

@@ -5,7 +5,7 @@
 
 import { parseJson } from "../../../shared/fieldpath/json.ts";
 import { isList, isMap, type Value } from "../../../shared/fieldpath/value.ts";
-import type { RecordedValidationRules } from "../../../shared/ownership/refusals/validation/builtIn.ts";
+import type { RecordedValidationRules } from "../../../shared/ownership/model/recordedValidation.ts";
 import type { SchemaType } from "../../../shared/schema/model.ts";
 import { getFieldType, getListItemType } from "../../../shared/schema/resolve.ts";
 import type { ClusterClient, ClusterObject, ClusterReply } from "../connect.ts";

@@ -8,8 +8,7 @@ import { parseJson } from "../../../fieldpath/json.ts";
 import { quoteAsGo } from "../../../fieldpath/printPath.ts";
 import { isMap, type ValueMap } from "../../../fieldpath/value.ts";
 import { isBase64SchemaField } from "../../../schema/base64Fields.ts";
-import type { SchemaType } from "../../../schema/model.ts";
-import data from "../../../schema/required.json" with { type: "json" };
+import { getRuleTextsByField, recordedValidationRules } from "../../model/recordedValidation.ts";
 import { isInvalidBase64 } from "../../model/secrets.ts";
 import { conditionalValidatorsByStruct } from "./conditionalFields.ts";
 import { unionFieldsByStruct, validateMutuallyExclusiveFields } from "./exclusions.ts";
@@ -26,29 +25,6 @@ import {
 } from "./model.ts";
 import { otherKindValidators, validateLabels } from "./otherKinds.ts";
 import { workloadValidators } from "./workloads.ts";
-
-/**
- * Keyed by type and field. `required`: the server's error for a new object without the field, or "" if it reports further errors.
- * `allowed`: the valid values, as the server lists them.
- */
-export interface RecordedValidationRules {
-  readonly version: string;
-  readonly required: TextByTypeAndField;
-  readonly allowed: TextByTypeAndField;
-}
-
-type TextByTypeAndField = Readonly<Record<string, Readonly<Record<string, string>>>>;
-
-const recordedValidationRules: RecordedValidationRules = data;
-
-function getRuleTextsByField(types: TextByTypeAndField, { type: { named = "" } }: SchemaType): Readonly<Record<string, string>> {
-  return Object.hasOwn(types, named) ? (types[named] ?? {}) : {};
-}
-
-/** The required fields of a built-in struct, each with the server's error for omitting it. */
-export function listRequiredFields(type: SchemaType): Iterable<readonly [field: string, serverError: string]> {
-  return Object.entries(getRuleTextsByField(recordedValidationRules.required, type));
-}
 
 /** Validates a built-in struct, except for required fields. */
 export function* validateBuiltInStruct(node: FieldUnderValidation, value: ValueMap): Iterable<InvalidField> {

@@ -12,12 +12,13 @@ import { getFieldType, resolveSchemaType } from "../../../schema/resolve.ts";
 import { valueAtPath } from "../../../typed/atPath.ts";
 import { groupBy, memoize } from "../../../util/collections.ts";
 import { withDefaults } from "../../model/defaults.ts";
+import { listRequiredFields } from "../../model/recordedValidation.ts";
 import type { Snapshot } from "../../model/snapshot.ts";
 import { isPartialManifest, predictObjectAfterApply } from "../../prediction/fields/droppedFields.ts";
 import { dropRefusedFields, listRefusedPaths, predict, widenMergeKeyToListItem } from "../../prediction/predict.ts";
 import { selectTypedPart } from "../../prediction/schemaProblems.ts";
 import { getSentObject } from "../../prediction/sentObject.ts";
-import { listRequiredFields, validateBuiltInStruct, validateMetadata } from "./builtIn.ts";
+import { validateBuiltInStruct, validateMetadata } from "./builtIn.ts";
 import { validateObjectName } from "./formats.ts";
 import {
   createChildField,
