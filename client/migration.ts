@@ -82,7 +82,8 @@ export function registerMigrationPreviews(host: FeatureHost, diffView: DiffView)
     const previewObject = async (): Promise<void> =>
       showBeforeAndAfter(diffView, location, await host.request(migrationRequest, location), operationName);
     if (file.scheme !== "file") return previewObject();
-    const [folder, workspace] = [vscode.Uri.joinPath(file, ".."), vscode.workspace.getWorkspaceFolder(file)];
+    const folder = vscode.Uri.joinPath(file, "..");
+    const workspace = vscode.workspace.getWorkspaceFolder(file);
     const createRow = (label: string, description: string, scope: vscode.Uri): QuickPickRow => ({
       label: escapeUiText(label),
       description,

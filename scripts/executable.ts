@@ -71,7 +71,8 @@ function readNodeLicense(): string {
 }
 
 await withTemporaryFolder(async (folder) => {
-  const [name, archiveName] = [getExecutableName(platform), getArchiveName(platform)];
+  const name = getExecutableName(platform);
+  const archiveName = getArchiveName(platform);
   buildExecutable(folder, name);
   const completerName = writeKubectlCompleter(folder, name);
   copyFileSync(path.join(root, "LICENSE"), path.join(folder, "LICENSE"));

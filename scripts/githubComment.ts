@@ -16,7 +16,9 @@ const issuesUrl = `${GITHUB_API_URL}/repos/${GITHUB_REPOSITORY}/issues`;
 const marker = `<!-- kubectl-ownership ${createHash("sha256").update(COMMENT_KEY).digest("hex").slice(0, 16)} -->`;
 /** The last line of the Markdown report if it has nothing for a reviewer. */
 const emptyPlanEnding = "\n<!-- kubectl-ownership: empty plan -->\n";
-const [pageSize, maxPages, timeoutMs] = [100, 100, 30_000];
+const pageSize = 100;
+const maxPages = 100;
+const timeoutMs = 30_000;
 
 async function request<Answer>(method: string, url: string, body?: object): Promise<Answer> {
   const response = await fetch(url, {

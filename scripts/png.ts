@@ -26,7 +26,8 @@ export function decodePng(file: Buffer): Picture {
   const header = chunks.find(({ type }) => type === "IHDR")?.data;
   const channels = header?.[9] === 6 ? 4 : 3;
   if (header === undefined || header[8] !== 8 || ![2, 6].includes(header[9] ?? 0) || header[12] !== 0) throw new Error("not such a PNG");
-  const [width, height] = [header.readUInt32BE(0), header.readUInt32BE(4)];
+  const width = header.readUInt32BE(0);
+  const height = header.readUInt32BE(4);
   const rows = inflateSync(Buffer.concat(chunks.filter(({ type }) => type === "IDAT").map(({ data }) => data)));
   const pixels = new Uint8Array(width * height * 4).fill(255);
   let above = new Uint8Array(width * channels);
@@ -128,10 +129,14 @@ function compressed(indexes: Uint8Array, width: number, { x, y, ...size }: Area)
 
 /** The smallest area that holds all differences; one pixel where there are none. */
 function differing(before: Uint8Array, now: Uint8Array, width: number): Area {
-  let [left, top, right, bottom] = [width, now.length / width, 0, 0];
+  let left = width;
+  let top = now.length / width;
+  let right = 0;
+  let bottom = 0;
   for (let index = 0; index < now.length; index++) {
     if (before[index] === now[index]) continue;
-    const [x, y] = [index % width, Math.floor(index / width)];
+    const x = index % width;
+    const y = Math.floor(index / width);
     [left, top, right, bottom] = [Math.min(left, x), Math.min(top, y), Math.max(right, x + 1), Math.max(bottom, y + 1)];
   }
   return right === 0 ? { x: 0, y: 0, width: 1, height: 1 } : { x: left, y: top, width: right - left, height: bottom - top };
@@ -188,7 +193,8 @@ interface Group {
 
 function groupOf(colors: readonly number[]): Group {
   const channels = [0, 1, 2, 3].map((channel) => {
-    let [from, to] = [255, 0];
+    let from = 255;
+    let to = 0;
     for (const color of colors) {
       const value = channelOf(color, channel);
       [from, to] = [Math.min(from, value), Math.max(to, value)];

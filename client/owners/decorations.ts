@@ -93,7 +93,8 @@ async function explainMissingOwners(): Promise<void> {
 }
 
 function getLinesAroundViewport({ visibleRanges, document }: vscode.TextEditor): readonly [number, number] {
-  const [firstVisibleLine, lastVisibleLine] = [visibleRanges[0]?.start.line ?? 0, visibleRanges.at(-1)?.end.line ?? 0];
+  const firstVisibleLine = visibleRanges[0]?.start.line ?? 0;
+  const lastVisibleLine = visibleRanges.at(-1)?.end.line ?? 0;
   return [Math.max(0, firstVisibleLine - marginLines), Math.min(document.lineCount - 1, lastVisibleLine + marginLines)];
 }
 

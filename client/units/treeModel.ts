@@ -35,7 +35,9 @@ export function createTreeModel(host: FeatureHost, listOpenFiles: () => OpenFile
   let managerNodesByObject = new Map<string, readonly OwnershipTreeNode[]>();
   /** The objects whose managers VS Code has asked for since the last reload. */
   const expandedObjectsById = new Map<string, OwnershipTreeNode>();
-  let [isVisible, revealCount, latestUpdateId] = [false, 0, 0];
+  let isVisible = false;
+  let revealCount = 0;
+  let latestUpdateId = 0;
 
   const fetchUnitNodes = (): Promise<readonly OwnershipTreeNode[]> => host.request(applyUnitTreeRequest, listOpenFiles());
   const fetchManagerNodes = async ({ target }: OwnershipTreeNode): Promise<readonly OwnershipTreeNode[]> =>

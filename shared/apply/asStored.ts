@@ -101,7 +101,8 @@ const droppedLegacyAnnotations: readonly { readonly types: RegExp; readonly keyP
 ];
 
 function dropLegacyAnnotations(object: ValueMap, { named = "" }: TypeRef): ValueMap {
-  const [metadata, annotations] = [object.get("metadata"), valueAt(object, "metadata", "annotations")];
+  const metadata = object.get("metadata");
+  const annotations = valueAt(object, "metadata", "annotations");
   if (!(metadata instanceof Map && annotations instanceof Map)) return object;
   const droppedKeyPattern = droppedLegacyAnnotations.find(({ types }) => types.test(named))?.keyPattern;
   const keptAnnotations = mapValues(annotations, (text, key) => (droppedKeyPattern?.test(key) ? undefined : text));

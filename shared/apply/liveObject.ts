@@ -44,7 +44,8 @@ const liveValidationCache = new WeakMap<ValueMap, { readonly type: SchemaType; r
 function restoreFieldAt(object: Value, live: Value | undefined, path: FieldPath): Value {
   const [element, ...remainingPath] = path;
   if (!isMap(object) || element?.kind !== "field") return object;
-  const [liveChild, child] = [valueAt(live, element.name), object.get(element.name)];
+  const liveChild = valueAt(live, element.name);
+  const child = object.get(element.name);
   const restoredChild = remainingPath.length === 0 ? liveChild : child && restoreFieldAt(child, liveChild, remainingPath);
   return restoredChild === child ? object : withEntry(object, element.name, restoredChild);
 }

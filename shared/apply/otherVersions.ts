@@ -26,7 +26,8 @@ export function explainUncertaintyAcrossVersions(
 ): string | undefined {
   const { manager, apiVersion } = entry;
   const reasonPrefix = `${manager} was recorded at ${apiVersion}`;
-  const [type, liveAtEntryVersion] = [request.typeAt(apiVersion), request.live?.objectsByApiVersion?.get(apiVersion)];
+  const type = request.typeAt(apiVersion);
+  const liveAtEntryVersion = request.live?.objectsByApiVersion?.get(apiVersion);
   if (type !== undefined && !isBuiltIn && mayFailToConvert(live, request.config, type, liveAtEntryVersion))
     return `${reasonPrefix}, which does not know all fields of the object`;
   if (isEmpty(touchedFields)) return undefined;
@@ -74,16 +75,15 @@ function isSameFieldAcrossVersions(
     if (writeType === undefined || entryType === undefined || !haveSameMergeSemantics(writeType, entryType)) return false;
   }
   if (atEntryVersion.object === undefined) return true;
-  const [writeValue, entryValue] = [
-    valueAtPath(atWriteVersion.object, path, atWriteVersion.type),
-    valueAtPath(atEntryVersion.object, path, atEntryVersion.type),
-  ];
+  const writeValue = valueAtPath(atWriteVersion.object, path, atWriteVersion.type);
+  const entryValue = valueAtPath(atEntryVersion.object, path, atEntryVersion.type);
   if (writeValue === undefined || entryValue === undefined) return writeValue === entryValue && isSameIfAbsent;
   return isGranularContainer(writeValue, writeType) ? isGranularContainer(entryValue, entryType) : equalValues(writeValue, entryValue);
 }
 
 function haveSameMergeSemantics(type: SchemaType, otherType: SchemaType): boolean {
-  const [a, b] = [resolveSchemaType(type), resolveSchemaType(otherType)];
+  const a = resolveSchemaType(type);
+  const b = resolveSchemaType(otherType);
   return (
     a !== undefined &&
     b !== undefined &&

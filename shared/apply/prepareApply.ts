@@ -37,7 +37,8 @@ export function prepareApply(request: ApplyRequest): PreparedApply {
     ? createBeforeFirstApplyEntry(request, live, apiVersion, filter)
     : listEntriesAtKnownVersions(request, apiVersion, isBuiltIn);
   const entries = new Map(knownEntries.map((entry) => [serializeManagerIdentity(entry), entry]));
-  const [object, self] = [withoutManagedFields(config), serializeManagerIdentity(applierIdentity)];
+  const object = withoutManagedFields(config);
+  const self = serializeManagerIdentity(applierIdentity);
   const write = { live, object, type, apiVersion, typeAt, owners: toOwnedSets(entries), self, filter };
   return { writeRequest: write, applierIdentity, entries, isBuiltIn };
 }

@@ -71,7 +71,8 @@ export function refuseFailedPrecondition({
 
 /** The server's error message for an object that fails validation. */
 export function formatInvalidObjectError(object: Value, reasons: string): string {
-  const [kind, name] = [stringAt(object, "kind") ?? "", stringAt(object, "metadata", "name") ?? ""];
+  const kind = stringAt(object, "kind") ?? "";
+  const name = stringAt(object, "metadata", "name") ?? "";
   return `${kind}${formatGroupSuffix(stringAt(object, "apiVersion") ?? "")} "${name}" is invalid: ${reasons}`;
 }
 

@@ -35,7 +35,8 @@ function createDerivedFieldRestorer(deriveFields: (spec: ValueMap) => Readonly<R
 
 /** A Node's `podCIDR` mirrors the first of its `podCIDRs`. */
 function derivePodCidrs(spec: ValueMap): Readonly<Record<string, Value | undefined>> {
-  const [podCidr, podCidrs] = [spec.get("podCIDR"), spec.get("podCIDRs")];
+  const podCidr = spec.get("podCIDR");
+  const podCidrs = spec.get("podCIDRs");
   return { podCIDR: isList(podCidrs) ? podCidrs[0] : undefined, podCIDRs: podCidr === undefined ? undefined : [podCidr] };
 }
 
@@ -47,7 +48,8 @@ function deriveDataSources(spec: ValueMap): Readonly<Record<string, Value | unde
 
 /** Copies the DaemonSet's template generation annotation, which the server maintains, from the live object. */
 function keepTemplateGeneration(object: ValueMap, live: ValueMap): ValueMap {
-  const [metadata, liveGeneration] = [object.get("metadata"), valueAt(live, "metadata", "annotations", templateGenerationAnnotation)];
+  const metadata = object.get("metadata");
+  const liveGeneration = valueAt(live, "metadata", "annotations", templateGenerationAnnotation);
   if (!isMap(metadata) || liveGeneration === undefined || valueAt(metadata, "annotations", templateGenerationAnnotation) === liveGeneration)
     return object;
   const annotations = metadata.get("annotations");

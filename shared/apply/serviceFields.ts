@@ -8,7 +8,8 @@ import { isBlank, isMap, listAt, stringAt, type Value, type ValueMap } from "../
 
 /** Returns the Service as the API server would store it when `object` replaces `live`. */
 export function withServerSetServiceFields(object: ValueMap, live: ValueMap): ValueMap {
-  const [spec, oldSpec] = [object.get("spec"), live.get("spec")];
+  const spec = object.get("spec");
+  const oldSpec = live.get("spec");
   if (!isMap(spec) || !isMap(oldSpec) || spec === oldSpec) return object;
   const storedSpec = new Map(spec);
   patchAllocatedValues(storedSpec, oldSpec);

@@ -42,7 +42,9 @@ function swap<T>(items: T[], i: number, j: number): void {
 
 /** Pattern-defeating quicksort. Falls back to heapsort after `badPivotLimit` unbalanced partitions. */
 function quickSort<T>(items: T[], start: number, end: number, badPivotLimit: number, less: LessThan<T>): void {
-  let [from, to, badPivotsLeft] = [start, end, badPivotLimit];
+  let from = start;
+  let to = end;
+  let badPivotsLeft = badPivotLimit;
   let wasBalanced = true;
   let wasPartitioned = true;
   while (to - from > 12) {
@@ -64,7 +66,8 @@ function quickSort<T>(items: T[], start: number, end: number, badPivotLimit: num
     if (wasBalanced && wasPartitioned && swaps === 0 && partialInsertionSort(items, from, to, less)) return;
     const partitionResult = partition(items, from, to, pivot, less);
     wasPartitioned = partitionResult.wasPartitioned;
-    const [leftLength, rightLength] = [partitionResult.pivotIndex - from, to - partitionResult.pivotIndex];
+    const leftLength = partitionResult.pivotIndex - from;
+    const rightLength = to - partitionResult.pivotIndex;
     wasBalanced = Math.min(leftLength, rightLength) >= Math.floor(length / 8);
     if (leftLength < rightLength) {
       quickSort(items, from, partitionResult.pivotIndex, badPivotsLeft, less);

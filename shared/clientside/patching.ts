@@ -198,7 +198,8 @@ const incomparableKeyMessage = "a map or a list as the key of an item";
 
 /** Whether a strategic merge patch merges the items of the list at this path, rather than replacing the list. */
 export function isListMergedByPatch(type: SchemaType, path: FieldPath): boolean {
-  const [parentType, lastElement] = [typeAtPath(type, path.slice(0, -1)), path.at(-1)];
+  const parentType = typeAtPath(type, path.slice(0, -1));
+  const lastElement = path.at(-1);
   const listField =
     parentType && lastElement?.kind === "field" ? resolveSchemaType(parentType)?.map?.fields.get(lastElement.name) : undefined;
   return listField?.patch?.strategy?.includes("merge") === true;

@@ -3,7 +3,8 @@
  * name is looked up in dozens of maps.
  */
 const internedKeys = new Map<string, string>();
-const [maxInternedKeys, maxKeyLength] = [10_000, 64];
+const maxInternedKeys = 10_000;
+const maxKeyLength = 64;
 
 export function internKey(key: string): string {
   if (key.length > maxKeyLength) return key;

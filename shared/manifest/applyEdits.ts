@@ -7,7 +7,8 @@ export function sortEdits(edits: readonly TextEdit[]): readonly TextEdit[] {
 
 /** Applies non-overlapping edits to a text. */
 export function applyEdits(text: string, edits: readonly TextEdit[]): string {
-  let [result, copiedUpTo] = ["", 0];
+  let result = "";
+  let copiedUpTo = 0;
   for (const { range, newText } of sortEdits(edits)) {
     result += text.slice(copiedUpTo, range.start) + newText;
     copiedUpTo = range.end;

@@ -38,7 +38,8 @@ export function parseGlob(glob: string): Glob {
 
 /** For a glob that takes all files with one ending below a fixed folder, that folder with its slash. */
 function findPlainSearchPrefix(globSegments: readonly string[]): string | undefined {
-  const [folders, [stars, name = ""]] = [globSegments.slice(0, -2), globSegments.slice(-2)];
+  const folders = globSegments.slice(0, -2);
+  const [stars, name = ""] = globSegments.slice(-2);
   const isPlain = stars === "**" && /^\*[^*?]*$/.test(name) && !folders.some((folder) => /[*?]/.test(folder));
   return isPlain ? folders.map((folder) => `${folder}/`).join("") : undefined;
 }
@@ -57,7 +58,8 @@ function matchesPathSegment(pattern: string, name: string): boolean {
 
 /** Wildcard matching that backtracks only to the most recent star, which is sufficient. */
 function matchesWildcards<T>(pattern: ArrayLike<T>, items: ArrayLike<T>, star: T, isMatch: (patternItem: T, item: T) => boolean): boolean {
-  let [patternIndex, itemIndex] = [0, 0];
+  let patternIndex = 0;
+  let itemIndex = 0;
   let patternIndexAfterStar = -1;
   let retryItemIndex = 0;
   while (itemIndex < items.length) {

@@ -33,7 +33,8 @@ export function splitSelectorRequirements(selector: string): readonly string[] {
 export function matchesSelectorRequirement(requirement: string, getValue: (key: string) => string | undefined): boolean | undefined {
   const [keyPrefix, negation, key = ""] = /^(!?)([\w./-]+)\s*/.exec(requirement) ?? [];
   if (keyPrefix === undefined) return undefined;
-  const [operatorAndValues, actualValue] = [requirement.slice(keyPrefix.length), getValue(key)];
+  const operatorAndValues = requirement.slice(keyPrefix.length);
+  const actualValue = getValue(key);
   if (operatorAndValues === "") return (actualValue === undefined) === (negation === "!");
   const [operator] = /^(?:==?|!=|in\b|notin\b)/.exec(operatorAndValues) ?? [];
   if (operator === undefined) return undefined;

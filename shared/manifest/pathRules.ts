@@ -252,7 +252,8 @@ class PathRulesReader {
 
   /** Reads a rule's `chart` and `version`. Invalid values are only warnings, like unknown keys, so they do not disable the file. */
   private readChart(rulePath: FieldPath, item: ValueMap): PathRule["chart"] {
-    const [reference, version] = [item.get("chart"), item.get("version")];
+    const reference = item.get("chart");
+    const version = item.get("version");
     const keyPath = [...rulePath, field(version === undefined ? "chart" : "version")];
     if (reference === undefined) return version === undefined ? undefined : this.reportWarning(keyPath, "version needs the key chart");
     if (typeof reference !== "string" || reference === "")

@@ -19,7 +19,8 @@ export function equalTypes(a: SchemaType, b: SchemaType): boolean {
       if (comparedNamePairs.has(pair)) return true;
       comparedNamePairs.add(pair);
     }
-    const [left, right] = [findAtom(a, x), findAtom(b, y)];
+    const left = findAtom(a, x);
+    const right = findAtom(b, y);
     if (left === undefined || right === undefined) return left === right;
     return left === right || equalAtoms(left, right);
   }

@@ -2,7 +2,8 @@
 
 /** Binary search for the first index at which a monotonic predicate holds. */
 export function binarySearch(from: number, to: number, predicate: (index: number) => boolean): number {
-  let [low, high] = [from, to];
+  let low = from;
+  let high = to;
   while (low < high) {
     const middle = Math.floor((low + high) / 2);
     if (predicate(middle)) high = middle;

@@ -19,7 +19,8 @@ const idleMs = 30_000;
 
 /** Starts a server, opens the file and waits for its verdict. `file` has an image tag that `tagPattern` precedes. */
 async function openEditor({ root, env }: Bench, bundle: string, file: string, tagPattern: RegExp) {
-  const [uri, text] = [pathToFileURL(file).href, readFileSync(file, "utf8")];
+  const uri = pathToFileURL(file).href;
+  const text = readFileSync(file, "utf8");
   const startedAt = performance.now();
   const child = spawn(process.execPath, [...getNodeFlagsOf(bundle), bundle, "--stdio"], {
     stdio: ["pipe", "pipe", "inherit"],
@@ -51,7 +52,8 @@ async function openEditor({ root, env }: Bench, bundle: string, file: string, ta
 
 /** The medians within a word, and after pauses that are long enough for rendering and planning to start. */
 async function timeKeystrokes({ timeEdit }: Awaited<ReturnType<typeof openEditor>>): Promise<readonly [number, number]> {
-  const [inWord, afterPause] = [[] as number[], [] as number[]];
+  const inWord = [] as number[];
+  const afterPause = [] as number[];
   for (let key = 0; key < 400; key++) inWord.push(await timeEdit());
   for (let key = 0; key < 40; key++) afterPause.push(await setTimeout(310 + 5 * key).then(() => timeEdit()));
   return [percentile(inWord.slice(200), 0.5), percentile(afterPause, 0.5)];
@@ -86,7 +88,9 @@ export async function changesRows(bench: Bench, file: string, tagPattern: RegExp
   const timeVerdict = (): Promise<number> => timeEdit(() => client.until(getTree, hasVerdict));
 
   await setTimeout(readingMs);
-  const [firstEditMs, editTimes, memory] = [await timeVerdict(), [] as number[], [] as number[]];
+  const firstEditMs = await timeVerdict();
+  const editTimes = [] as number[];
+  const memory = [] as number[];
   for (let number = 1; number <= editCount; number++) {
     editTimes.push(await timeVerdict());
     memory.push(readMegabytes());
@@ -99,7 +103,8 @@ export async function changesRows(bench: Bench, file: string, tagPattern: RegExp
   const hasChild = readThreads("children").join("") !== "";
   await client.stop();
 
-  const [earlyMegabytes, megabytes] = [Math.max(...memory.slice(25, 50)), Math.max(...memory.slice(75))];
+  const earlyMegabytes = Math.max(...memory.slice(25, 50));
+  const megabytes = Math.max(...memory.slice(75));
   return [
     ratioRow("the editor's first verdict for an open file there / a whole check", firstVerdictMs, checkMs, 0.3),
     {

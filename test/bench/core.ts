@@ -68,7 +68,8 @@ function compareWithGo(name: string, input: Input): readonly Row[] {
 /** From texts to texts, as kubectl and the server do it: the patch of a client-side apply, and the object after it. */
 function strategicPatches({ live, config, patchType }: Input): Readonly<Record<string, number>> {
   if (patchType === undefined) return {};
-  const [liveText, configText] = [printJson(live), printJson(config)];
+  const liveText = printJson(live);
+  const configText = printJson(config);
   const computed = (): string => {
     const [original, modified, current] = [configText, configText, liveText].map(mapOf) as [ValueMap, ValueMap, ValueMap];
     return patchText(createStrategicPatch({ original, modified, current }, patchType));

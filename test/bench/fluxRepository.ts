@@ -6,7 +6,8 @@ import { stringify } from "yaml";
 
 type Files = Record<string, string>;
 
-const [namespacesPerRoot, applicationsPerNamespace] = [12, 7];
+const namespacesPerRoot = 12;
+const applicationsPerNamespace = 7;
 const kustomize = "kustomize.config.k8s.io";
 const sourceRef = { kind: "GitRepository", name: "flux-system", namespace: "flux-system" };
 

@@ -59,7 +59,8 @@ function createBench(root: string, server: TestServer): Bench {
     },
     async time(folder, [program = "", ...args], expected) {
       const env = { ...tools, HOME: mkdtempSync(path.join(root, "home-")) };
-      const [start, cpuMsAtStart] = [performance.now(), readChildrenCpuMs()];
+      const start = performance.now();
+      const cpuMsAtStart = readChildrenCpuMs();
       const child = spawn(program, args, { cwd: path.join(root, folder), env });
       let megabytes = 0;
       const sampling = setInterval(() => {

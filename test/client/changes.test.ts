@@ -12,7 +12,8 @@ const open = (folder: string): Repository => findRepositories([folder])[0] ?? ex
 
 const push = (remote: string, name: string): string => `update-ref refs/remotes/${remote}/${name} HEAD`;
 const pushAndTrack = (remote: string, name: string): string => `${push(remote, name)}; branch -q -u ${remote}/${name}`;
-const [work, pushedWork] = ["switch -q -c work", `switch -q -c work; ${pushAndTrack("origin", "work")}`];
+const work = "switch -q -c work";
+const pushedWork = `switch -q -c work; ${pushAndTrack("origin", "work")}`;
 
 test.each<[string, string, ChangeBase]>([
   [
@@ -101,7 +102,8 @@ test("a manifest counts behind more new files than are read, and in a file that 
 
 test("a git in the repository is never chosen", () => {
   const { root, write } = repositoryWith({ "deploy/plain.yaml": manifest });
-  const [inside, outside] = [write("bin/git", ""), folderWith().write("git", "")];
+  const inside = write("bin/git", "");
+  const outside = folderWith().write("git", "");
   const count = (program: string): number => findRepositories([path.join(root, "deploy")], { PATH: path.dirname(program) }).length;
   expect([count(inside), count(outside)]).toEqual([0, 1]);
 });

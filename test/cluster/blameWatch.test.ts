@@ -169,7 +169,8 @@ test("watches the objects of a selector, and folds their status only in the text
 test("ends when its pipe is closed, and explains a missing permission", async () => {
   const { apply } = createWriter("piped");
   await apply("ci", { level: "0" });
-  const [piped, refused] = [startBlame("configmap/piped"), startBlame("configmap/piped --context getter")];
+  const piped = startBlame("configmap/piped");
+  const refused = startBlame("configmap/piped --context getter");
   await piped.until("stderr", "Watching");
   piped.child.stdout.destroy();
   await apply("ci", { level: "1" });

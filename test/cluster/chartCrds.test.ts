@@ -8,7 +8,8 @@ const cluster = sharedServer();
 const release = "--helm chart --release shop --reset-values --strict";
 
 function define({ namespace }: HelmProject, kind: string, version = "v1"): string {
-  const [plural, schema] = [`${kind.toLowerCase()}s`, "{openAPIV3Schema: {type: object, properties: {color: {type: string}}}}"];
+  const plural = `${kind.toLowerCase()}s`;
+  const schema = "{openAPIV3Schema: {type: object, properties: {color: {type: string}}}}";
   return `\uFEFF---\n# Source: shop/templates/lamp.yaml\napiVersion: apiextensions.k8s.io/v1\nkind: CustomResourceDefinition
 metadata: {name: ${plural}.${namespace}.test}
 spec: {group: ${namespace}.test, scope: Namespaced, names: {kind: ${kind}, plural: ${plural}},

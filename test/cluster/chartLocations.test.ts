@@ -112,7 +112,8 @@ test.each([
   async (release, host) => {
     await install(release);
     await run("kubectl", `scale deployment/${release} --replicas=5`);
-    const [name, text] = ["app/values.yaml", `host: ${host}\nready: 1\nreplicaCount: 2\n`];
+    const name = "app/values.yaml";
+    const text = `host: ${host}\nready: 1\nreplicaCount: 2\n`;
     const { session, open, listLines } = startEditor(
       {
         "sync.yaml": `apiVersion: kustomize.toolkit.fluxcd.io/v1

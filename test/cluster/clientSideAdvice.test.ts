@@ -16,7 +16,8 @@ const apply = (manifest: string): Promise<string> => must("kubectl", ["apply", "
 const scaledTo5: Write = { by: "kube-controller-manager", subresource: "scale", merge: "spec: {replicas: 5}" };
 
 test('"kubectl apply edit-last-applied" leaves replicas to the autoscaler', async () => {
-  const [given, left] = [deployment("edited-last", { spec: "replicas: 3" }), deployment("edited-last", {})];
+  const given = deployment("edited-last", { spec: "replicas: 3" });
+  const left = deployment("edited-last", {});
   await apply(given);
   await scale(given);
   expect(await adviceFor(given)).toContain("Remove the line, but first make kubectl forget that it set this field");
@@ -30,7 +31,8 @@ test('"kubectl apply edit-last-applied" leaves replicas to the autoscaler', asyn
 });
 
 test("Helm 3 resets replicas once, then the autoscaler decides", async () => {
-  const [given, left] = [deployment("released", { spec: "replicas: 3" }), deployment("released", {})];
+  const given = deployment("released", { spec: "replicas: 3" });
+  const left = deployment("released", {});
   const { root, write } = folderWith({ "Chart.yaml": "apiVersion: v2\nname: released\nversion: 1.0.0\n" });
   const { run, must } = programsIn(root, cluster, inject("deployers"));
   const release = async (manifest: string): Promise<void> => {
@@ -58,7 +60,8 @@ test("Helm 3 resets replicas once, then the autoscaler decides", async () => {
 });
 
 test("a field set by kubectl create is never removed, and is reported before the first kubectl apply", async () => {
-  const [made, left] = [deployment("made", { spec: "minReadySeconds: 5" }), deployment("made", { image: "example.org/app:2" })];
+  const made = deployment("made", { spec: "minReadySeconds: 5" });
+  const left = deployment("made", { image: "example.org/app:2" });
   await must("kubectl", ["create", "-f", "-"], { input: made });
   expect(await adviceFor(made)).toBe("");
   expect(await adviceFor(left)).toMatch(/^Apply won't delete minReadySeconds \(live 5\), left over from kubectl create\. /);

@@ -65,7 +65,8 @@ async function startProject(namespace: string, helm: "helm3" | "helm4" = "helm4"
     /** The UIDs of the claims that the pods refer to, once there are this many pods. */
     waitForMounts: (podCount: number) =>
       eventually(async () => {
-        const [pods, claims] = [await list("pods"), await readClaims()];
+        const pods = await list("pods");
+        const claims = await readClaims();
         const uids = pods.flatMap(({ spec }) => spec.volumes?.map((volume) => claims[volume.persistentVolumeClaim?.claimName ?? ""]) ?? []);
         expect(uids).toEqual(Array(podCount).fill(expect.any(String)));
         return uids;

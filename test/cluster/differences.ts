@@ -1,7 +1,8 @@
 /** The paths at which two objects differ, such as `/spec/ports/http/port`. Items of a list go by their name, if they have one. */
 export function differences(a: unknown, b: unknown, isSame: (a: unknown, b: unknown) => boolean = Object.is, at = ""): readonly string[] {
   if (typeof a !== "object" || typeof b !== "object" || a === null || b === null) return isSame(a, b) ? [] : [at];
-  const [one, other] = [keyed(a), keyed(b)];
+  const one = keyed(a);
+  const other = keyed(b);
   return [...new Set([...one.keys(), ...other.keys()])].flatMap((key) => differences(one.get(key), other.get(key), isSame, `${at}/${key}`));
 }
 

@@ -86,7 +86,8 @@ test.each([
     const [before = [], written = [], after = []] = [exported, manifest, await kubectl(apply, manifest)].map(parseObjects);
     for (const [index, original] of originals.entries()) {
       expect.soft(compare(before[index] as ClusterObject, after[index] as ClusterObject)).toEqual([]);
-      const [expected, actual] = [await tryCreate(original), await tryCreate(written[index] as ClusterObject)];
+      const expected = await tryCreate(original);
+      const actual = await tryCreate(written[index] as ClusterObject);
       expect.soft(actual.status, actual.text).toBe(expected.status);
       const created = compare(JSON.parse(expected.text), JSON.parse(actual.text));
       expect.soft(created.filter((at) => !/controller-uid$|kube-api-access|timeAdded$/.test(at))).toEqual([]);

@@ -8,7 +8,8 @@ import { programsIn } from "./repositories/programs.ts";
 import { sharedServer } from "./sharedServer.ts";
 
 function openCase(name: string) {
-  const [{ root }, tools] = [folderWith(), folderWith().root];
+  const { root } = folderWith();
+  const tools = folderWith().root;
   cpSync(path.join(import.meta.dirname, "../data/helmUpgrades", name), root, { recursive: true });
   mkdirSync(path.join(root, ".git"));
   symlinkSync(path.join(inject("deployers"), "helm4"), path.join(tools, "helm"));

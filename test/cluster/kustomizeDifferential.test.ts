@@ -16,7 +16,8 @@ import { createPatchedTree, patchCases, usualPatches } from "./patchedCustomReso
 import { runProgram } from "./runProgram.ts";
 
 const kubectl = inject("clusterAddress").kubectlPath;
-const [numRuns, seed] = [Number(process.env.KUSTOMIZE_CASES ?? 60), Number(process.env.PROPERTY_SEED ?? 1)];
+const numRuns = Number(process.env.KUSTOMIZE_CASES ?? 60);
+const seed = Number(process.env.PROPERTY_SEED ?? 1);
 const printObjects = (objects: readonly Value[]): readonly string[] => objects.map((value) => printJson(value)).sort();
 
 function render(root: string, trusted: boolean) {

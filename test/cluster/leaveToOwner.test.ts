@@ -299,7 +299,8 @@ test.each(setups)(
   "$name",
   { timeout: 180_000 },
   async ({ name, opened, deploy, inputs, edited, owner = autoscaler, unaffected, ...setup }) => {
-    const [namespace, emptyNamespace] = [`leave-${name}`, `leave-${name}-new`];
+    const namespace = `leave-${name}`;
+    const emptyNamespace = `leave-${name}-new`;
     await Promise.all([namespace, emptyNamespace].map((created) => kubectl(`create namespace ${created}`)));
     const files = withNamespace(setup.files, namespace);
     const { root } = folderWith(files);

@@ -8,7 +8,8 @@ import { folderWith } from "../support/folder.ts";
 import { mutateTree, mutationLists } from "./mutatedKustomizations.ts";
 
 const kubectl = inject("clusterAddress").kubectlPath;
-const [numRuns, seed] = [Number(process.env.KUSTOMIZE_CASES ?? 4), Number(process.env.PROPERTY_SEED ?? 1)];
+const numRuns = Number(process.env.KUSTOMIZE_CASES ?? 4);
+const seed = Number(process.env.PROPERTY_SEED ?? 1);
 
 function pod(metadata = "", spec = ""): string {
   return `apiVersion: v1\nkind: Pod\nmetadata: {name: web${metadata}}\nspec: {${spec}volumes: [{name: a, configMap: {name: settings}}]}\n`;

@@ -6,8 +6,12 @@ type Tree = Readonly<Record<string, string>>;
 /** Replaces the first match in a file, or appends a line to it. */
 export type Mutation = readonly [file: string, text: string, replaced?: string | RegExp];
 
-const [overlay, base, component] = ["overlay/kustomization.yaml", "base/kustomization.yaml", "component/kustomization.yaml"];
-const [deployment, settings, extra] = ["base/web.yaml", "base/settings.yaml", "overlay/extra.yaml"];
+const overlay = "overlay/kustomization.yaml";
+const base = "base/kustomization.yaml";
+const component = "component/kustomization.yaml";
+const deployment = "base/web.yaml";
+const settings = "base/settings.yaml";
+const extra = "overlay/extra.yaml";
 
 const object = (apiVersion: string, kind: string, metadata: string, body = ""): string =>
   `---\napiVersion: ${apiVersion}\nkind: ${kind}\nmetadata: {${metadata}}\n${body}\n`;

@@ -157,7 +157,8 @@ async function preferredTexts({ text, live, apply }: Given): Promise<readonly { 
     await session.getDiagnostics("a.yaml");
     await session.waitForLiveReads("a.yaml");
     const fixes = (await session.fixesAt("a.yaml", { start: 0, end: text.length })).filter(({ preferred }) => preferred);
-    const [all, saved] = [await session.getFixAll("a.yaml", true), await session.getFixAll("a.yaml", false)];
+    const all = await session.getFixAll("a.yaml", true);
+    const saved = await session.getFixAll("a.yaml", false);
     const asked = [...fixes, ...(all === undefined ? [] : [all])].map(({ edits }) => ({ text: applied(text, edits), asked: true }));
     return saved === undefined ? asked : [...asked, { text: applied(text, saved.edits), asked: false }];
   } finally {
@@ -174,13 +175,15 @@ function described(apiVersion: string, kind: string) {
 
 /** What is wrong with the file after a fix: the server refuses it, or its objects differ from those before. */
 async function compare(before: string, after: string, space: string): Promise<readonly string[]> {
-  const [old, fixed] = [objectsIn(before), objectsIn(after)];
+  const old = objectsIn(before);
+  const fixed = objectsIn(after);
   if (old.length !== fixed.length) return [`${old.length} objects became ${fixed.length}`];
   const problems: string[] = [];
   for (const [index, object] of old.entries()) {
     const next = fixed[index] as ClusterObject;
     if (isDeepStrictEqual(object, next)) continue;
-    const [was, is] = [await applyTo("empty", object, { dryRun: true }), await applyTo("empty", next, { dryRun: true })];
+    const was = await applyTo("empty", object, { dryRun: true });
+    const is = await applyTo("empty", next, { dryRun: true });
     // The file may have several faults. One that was there before is not the fault of this fix.
     if (typeof is === "string" && is !== was) problems.push(`${is} (before: ${typeof was === "string" ? was : "accepted"})`);
     if (typeof is === "string" || typeof was === "string") continue;

@@ -44,7 +44,8 @@ const repository = repositoryWith({
   "deploy/chart/templates/data.yaml": `{{- if .Values.persistence }}\n${claim}{{- end }}\n`,
 });
 const tools = folderWith();
-let [baseCommit, planKubeconfig] = ["", ""];
+let baseCommit = "";
+let planKubeconfig = "";
 
 /** Runs a script in the repository, as a job does: with a new home folder, and the tools of a runner on PATH. */
 function runScript(script: string, variables: Variables): Promise<ProgramResult> {

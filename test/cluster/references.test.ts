@@ -161,7 +161,8 @@ test.each<[string, string, object, object, object]>([
 });
 
 test("a node port is taken in all namespaces, and also by a Service of the same apply", async () => {
-  const [first, second] = [await startProject(), await startProject()];
+  const first = await startProject();
+  const second = await startProject();
   first.write("service.yaml", withoutNamespace(service("a", { nodePort: 30082 }), service("b", { nodePort: 30082 })));
   second.write("service.yaml", withoutNamespace(service("c", { nodePort: 30082 })));
   for (const { check, kubectl } of [first, second]) {

@@ -19,7 +19,9 @@ beforeAll(async () => {
 });
 afterAll(() => editor.stop());
 
-const [error, warning, hint] = [1, 2, 4];
+const error = 1;
+const warning = 2;
+const hint = 4;
 
 interface Case {
   readonly code: string;

@@ -121,7 +121,8 @@ const asHelm = ["--field-manager", "helm", "--server-side", "--force-conflicts"]
 
 test.each(["flux", "argo", "helmfile"] as const)("charts of %s", { timeout: 300_000 }, async (tool) => {
   const installed = await createNamespace();
-  const [{ namespace }, upgraded] = [installed, { ...installed, version: "1.1.0" }];
+  const { namespace } = installed;
+  const upgraded = { ...installed, version: "1.1.0" };
   const checkAll = (inputs: FormInputs) =>
     Promise.all(
       forms

@@ -117,7 +117,8 @@ const setups: readonly Setup[] = [
 ];
 
 test.each(setups)("$title", { timeout: 180_000 }, async ({ title, name, moreFiles, opened, inputs, expected = {}, ...setup }) => {
-  const [namespace, emptyNamespace] = [`unowned-${title}`, `unowned-${title}-new`];
+  const namespace = `unowned-${title}`;
+  const emptyNamespace = `unowned-${title}-new`;
   const heading = new RegExp(`After these edits, the apply.* ${setup.verdict ?? "will succeed"}`);
   const [program, deployLine] = setup.deploy;
   const files = moveFiles({ ...sharedFieldFiles, ...moreFiles }, "shop", namespace);

@@ -18,8 +18,10 @@ import { isShortRun } from "../support/shortRun.ts";
 import { changes, generateRepository, type Layout, mutate, type Tree } from "./mutatedRepositories.ts";
 import { runProgram } from "./runProgram.ts";
 
-const [kubectl, helm] = [inject("clusterAddress").kubectlPath, path.join(inject("deployers"), "helm4")];
-const [numRuns, seed] = [Number(process.env.REVIEW_CASES ?? (isShortRun ? 8 : 50)), Number(process.env.PROPERTY_SEED ?? 1)];
+const kubectl = inject("clusterAddress").kubectlPath;
+const helm = path.join(inject("deployers"), "helm4");
+const numRuns = Number(process.env.REVIEW_CASES ?? (isShortRun ? 8 : 50));
+const seed = Number(process.env.PROPERTY_SEED ?? 1);
 
 /** A target's objects by "Kind namespace/name"; undefined if the real tool fails. */
 type Build = ReadonlyMap<string, unknown> | undefined;
@@ -102,10 +104,12 @@ async function review(before: Tree, after: Tree): Promise<{ readonly report: Jso
 async function expectFaithfulReview(layout: Layout, before: Tree, after: Tree): Promise<void> {
   const layoutKey = JSON.stringify(layout);
   if (!baseBuildsByLayout.has(layoutKey)) baseBuildsByLayout.set(layoutKey, buildTargets(before, layout));
-  const [formerBuilds, builds] = [await baseBuildsByLayout.get(layoutKey), await buildTargets(after, layout)];
+  const formerBuilds = await baseBuildsByLayout.get(layoutKey);
+  const builds = await buildTargets(after, layout);
   const { report, comment } = await review(before, after);
   const { units, findings, changedFiles = [] } = report;
-  const [differingIds, equalIds] = [new Set<string>(), new Set<string>()];
+  const differingIds = new Set<string>();
+  const equalIds = new Set<string>();
   for (const [name, build] of builds) {
     const former = formerBuilds?.get(name);
     expect(former?.size, `${name} builds in the base`).toBeGreaterThan(0);

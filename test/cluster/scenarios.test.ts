@@ -130,7 +130,8 @@ describe.each(scenarios)("$title", (scenario) => {
     }
 
     expect(await kubectlApply(cluster, fixed, manager)).toMatchObject({ code: 0 });
-    const [live, applied] = [before ?? "", (await readLive(cluster, text)) ?? ""];
+    const live = before ?? "";
+    const applied = (await readLive(cluster, text)) ?? "";
     const promises = shown.conflicts.flatMap(({ path, diagnostic }) => {
       const [, stays] = /Remove the line to keep (.+)$/.exec(String(diagnostic.message)) ?? [];
       return stays === undefined ? [] : [{ path, stays }];

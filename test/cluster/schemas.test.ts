@@ -64,7 +64,8 @@ test("aggregated and legacy discovery agree on every kind", async () => {
   expect(kinds.length).toBeGreaterThan(60);
   const aggregated = connection();
   const legacy = connection(() => undefined);
-  const [fromAll, fromEach] = [createDiscoveryClient(aggregated), createDiscoveryClient(legacy)];
+  const fromAll = createDiscoveryClient(aggregated);
+  const fromEach = createDiscoveryClient(legacy);
   for (const { apiVersion, kind } of kinds) {
     const found = await fromAll.findResource(apiVersion, kind, never);
     if (found?.state !== "found") throw new Error(`${apiVersion} ${kind} was not found`);

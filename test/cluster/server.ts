@@ -77,7 +77,8 @@ export function buildKubernetes(): string {
 }
 
 function etcdArguments(port: number, peerPort: number): string[] {
-  const [client, peer] = [`http://127.0.0.1:${port}`, `http://127.0.0.1:${peerPort}`];
+  const client = `http://127.0.0.1:${port}`;
+  const peer = `http://127.0.0.1:${peerPort}`;
   return [
     ...["--data-dir", "etcd", "--listen-client-urls", client, "--advertise-client-urls", client],
     ...["--listen-peer-urls", peer, "--initial-advertise-peer-urls", peer, "--initial-cluster", `default=${peer}`],
@@ -140,7 +141,9 @@ function ended(child: ChildProcess): Promise<void> {
 
 /** Three free ports. All are kept open until the last is known, so that they differ. */
 async function freePorts(): Promise<readonly [number, number, number]> {
-  const [first, second, third] = [await listen(), await listen(), await listen()];
+  const first = await listen();
+  const second = await listen();
+  const third = await listen();
   await Promise.all([first, second, third].map((server) => new Promise((resolve) => server.close(resolve))));
   return [first.port, second.port, third.port];
 }

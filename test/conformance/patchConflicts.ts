@@ -87,7 +87,8 @@ function checkMergedListConflicts(walk: PatchTraversal, items: ValueList, liveCh
 }
 
 function checkScalarListConflicts(walk: PatchTraversal, items: ValueList, liveItems: ValueList): ValueList {
-  const [sortedPatchList, sortedLiveList] = [dedupeAndSortScalars(items), dedupeAndSortScalars(liveItems)];
+  const sortedPatchList = dedupeAndSortScalars(items);
+  const sortedLiveList = dedupeAndSortScalars(liveItems);
   for (let index = 0; index < sortedPatchList.length; index++) {
     if (index >= sortedLiveList.length) abortAsUnpredictable(walk, "lists of which one repeats more than the other");
     if (sortedPatchList.items[index] !== sortedLiveList.items[index]) failWithConflict(walk);

@@ -50,7 +50,8 @@ async function listUnpublished(cluster: ClusterClient, definitions: readonly Man
   const groups = listAt(await cluster.must({ path: "/apis", accept: discoveryType }), "items");
   const { paths } = (await cluster.must({ path: "/openapi/v3" })) as { paths: Json };
   const unpublished = await mapConcurrently(definitions, async ({ metadata, spec }) => {
-    const [group, kind] = [getAt(spec, "group"), getAt(spec, "names.kind")];
+    const group = getAt(spec, "group");
+    const kind = getAt(spec, "names.kind");
     const path = `apis/${group}/${listAt(spec, "versions").find(({ storage }) => storage)?.name}`;
     const isDiscovered = listAt(
       groups.find((item) => getAt(item, "metadata.name") === group),

@@ -50,10 +50,8 @@ function isImplied({ kind, metadata }: Manifest, effect: Effect): boolean {
 }
 
 export function compareOutcome(outcome: Outcome, prediction: Prediction): Comparison {
-  const [predictsFailure, hasFailed] = [
-    [exitCodes.findings, exitCodes.usage].some((code) => code === prediction.exitCode),
-    outcome.errors.length > 0,
-  ];
+  const predictsFailure = [exitCodes.findings, exitCodes.usage].some((code) => code === prediction.exitCode);
+  const hasFailed = outcome.errors.length > 0;
   const applications = compareApplications(outcome, prediction.plans);
   const gaps = [...listGaps(prediction), ...applications.doubts];
   const differences: Difference[] = [
@@ -73,13 +71,17 @@ export function compareOutcome(outcome: Outcome, prediction: Prediction): Compar
   }
   const index = (objects: readonly Manifest[]): ReadonlyMap<string, Manifest> =>
     new Map(objects.filter((object) => !isBookkeeping(object)).map((object) => [identify(object.kind, object.metadata), object]));
-  const [before, after, entries] = [index(outcome.before.objects), index(outcome.after), indexEntries(prediction.plans, outcome.commit)];
+  const before = index(outcome.before.objects);
+  const after = index(outcome.after);
+  const entries = indexEntries(prediction.plans, outcome.commit);
   // After a wrong verdict everything else differs too, and a unit that was not checked has no objects. Only losses count then.
   const comparesAll = isRight && prediction.plans.length > 0;
   const hasUnplannedUnit = prediction.plans.some((plan) => plan.gaps.length > 0 || willUnitFail(plan));
   const counts = { objects: 0, values: 0, losses: 0 };
   for (const name of new Set([...before.keys(), ...after.keys(), ...entries.keys()])) {
-    const [old, real, own] = [before.get(name), after.get(name), entries.get(name) ?? []];
+    const old = before.get(name);
+    const real = after.get(name);
+    const own = entries.get(name) ?? [];
     const effect = findEffect(old, real);
     const isLost = old !== undefined && (effect === "deleted" || effect === "replaced");
     if (isLost && preciousKinds.has(old.kind)) counts.losses++;

@@ -77,7 +77,8 @@ export function compareApplications(outcome: Outcome, plans: readonly Plan[]): A
         verdicts.push(`Application ${name} deploys to another cluster, and was compared with this one`);
       continue;
     }
-    const [real, predicted] = [readVerdict(outcome, before, after), plan && readPlannedVerdict(plan)];
+    const real = readVerdict(outcome, before, after);
+    const predicted = plan && readPlannedVerdict(plan);
     if (predicted === undefined && (plan ? hasGap(plan) : plans.some(hasGap))) {
       unjudged.push(name);
       continue;

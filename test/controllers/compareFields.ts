@@ -46,12 +46,15 @@ export function compareFields(
         ([path, { value }]) => !unpredictedPattern.test(path) && !["{}", "[]", "null"].includes(printJson(value)),
       ),
     );
-  const [old, predicted, real] = [listFields(before && toState(before)), listFields(predictedState), listFields(toState(after))];
+  const old = listFields(before && toState(before));
+  const predicted = listFields(predictedState);
+  const real = listFields(toState(after));
   const print = (field: OwnedField | undefined): string => (field === undefined ? "absent" : printJson(field.value));
   const [values, owners]: [string[], string[]] = [[], []];
   let changedValues = 0;
   for (const [path, field] of new Map([...old, ...(before ? real : []), ...predicted])) {
-    const [ours, theirs] = [predicted.get(path), real.get(path)];
+    const ours = predicted.get(path);
+    const theirs = real.get(path);
     const isChanged = print(old.get(path)) !== print(theirs);
     if (isChanged && before !== undefined) changedValues++;
     // The annotation repeats the manifest, with its masked and unknown values.

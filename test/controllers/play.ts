@@ -99,7 +99,8 @@ async function playBatch(
   await mapConcurrently(scenarios, async ({ disturbances }) => {
     for (const disturb of disturbances) await disturb(cluster);
   });
-  const [objectsBefore, documents] = [await readObjects(cluster), await readDocuments(cluster)];
+  const objectsBefore = await readObjects(cluster);
+  const documents = await readDocuments(cluster);
   const predictions = isBlind
     ? scenarios.map((scenario) => [scenario, { plans: [], exitCode: 0, stderr: "" }] as const)
     : await timed("planned", predictAll(tool, cluster, programs, scenarios));

@@ -69,7 +69,8 @@ function applyEdit(folder: string, diff: string): void {
   const [header = "", ...lines] = diff.trimEnd().split("\n");
   const file = path.join(folder, header.slice("--- ".length));
   const joinLinesWithout = (sign: string): string => lines.flatMap((line) => (line.startsWith(sign) ? [] : `${line.slice(1)}\n`)).join("");
-  const [before, after] = [joinLinesWithout("+"), joinLinesWithout("-")];
+  const before = joinLinesWithout("+");
+  const after = joinLinesWithout("-");
   const text = readFileSync(file, "utf8");
   if (!text.includes(before)) throw new Error(`This edit does not fit its file:\n${diff}`);
   writeFileSync(

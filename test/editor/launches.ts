@@ -231,7 +231,8 @@ const start: Launch = {
     const server = createServer((socket) => socket.destroy()).listen(0, "127.0.0.1");
     await once(server, "listening");
     const cluster = { server: `http://127.0.0.1:${(server.address() as AddressInfo).port}` };
-    const [kubeconfig, progress] = [path.join(aside, "kubeconfig"), path.join(aside, "progress")];
+    const kubeconfig = path.join(aside, "kubeconfig");
+    const progress = path.join(aside, "progress");
     const contexts = [{ name: "shop", context: { cluster: "shop" } }];
     writeFileSync(kubeconfig, JSON.stringify({ clusters: [{ name: "shop", cluster }], contexts, "current-context": "shop" }));
     writeFileSync(progress, "0");

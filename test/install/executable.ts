@@ -14,7 +14,8 @@ const repositoryUrl = "https://example.org/field-ownership";
 
 /** Installs into `folder`, and returns a folder that holds only the executable, its completer, kubectl and Helm. The bundles must be built. */
 export function installExecutable(folder: string): string {
-  const [release, bin] = [path.join(folder, "release"), path.join(folder, "bin")];
+  const release = path.join(folder, "release");
+  const bin = path.join(folder, "bin");
   execFileSync(process.execPath, [path.join(root, "scripts/executable.ts"), release], { stdio: "inherit" });
   execFileSync(process.execPath, [path.join(root, "scripts/releaseIndex.ts"), release, repositoryUrl], { stdio: "inherit" });
   execFileSync("sha256sum", ["--check", "--strict", "checksums.txt"], { cwd: release });

@@ -80,7 +80,8 @@ function assertCompletes(bin: string, cwd: string, commandEnv: NodeJS.ProcessEnv
 }
 
 async function installAndRun(name: string, install: (folder: string) => string, folder: string): Promise<void> {
-  const [bin, cwd] = [install(folder), path.join(folder, "work")];
+  const bin = install(folder);
+  const cwd = path.join(folder, "work");
   const commandEnv = name === "executable" ? { PATH: bin, HOME: cwd } : env;
   assertReportsConflict(bin, cwd, commandEnv);
   // The Action installs nothing for a shell.

@@ -130,7 +130,8 @@ export function readFixture(source: string): Fixture {
 
 /** The type of a custom kind. */
 function typeOf(sections: ReadonlyMap<string, Section>): SchemaType | undefined {
-  const [schema, definition] = [sections.get("schema"), sections.get("definition")];
+  const schema = sections.get("schema");
+  const definition = sections.get("definition");
   if (schema !== undefined) return { schema: schemaFromSmd(yamlValue(schema.text)), type: { named: "root" } };
   if (definition === undefined) return undefined;
   const version = new Map<string, Value>([

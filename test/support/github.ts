@@ -34,7 +34,8 @@ export async function startGithub(): Promise<MockGithub> {
     if (route === "GET /user") return login.endsWith("[bot]") ? answer(403) : answer(200, { login });
     if (route === "POST /graphql") return answer(200, { data: { viewer: { login } } });
     if (route === "GET /7/comments") {
-      const [page, pageSize] = [Number(searchParams.get("page") ?? 1), Math.min(100, Number(searchParams.get("per_page") ?? 30))];
+      const page = Number(searchParams.get("page") ?? 1);
+      const pageSize = Math.min(100, Number(searchParams.get("per_page") ?? 30));
       return answer(200, comments.slice((page - 1) * pageSize, page * pageSize));
     }
     if (request.headers.authorization === "Bearer fork") return answer(403);

@@ -81,7 +81,8 @@ export class ModelCluster {
   write(name: string, manager: string, change: (object: Json) => void, subresource = ""): void {
     const [json, live = expect.unreachable()] = [this.read(name), this.stored.get(name)];
     change(json);
-    const [object, { type, resetFields }] = [fromPlainJson(json), kindOf(json.apiVersion, json.kind)];
+    const object = fromPlainJson(json);
+    const { type, resetFields } = kindOf(json.apiVersion, json.kind);
     this.store(name, { object, managedFields: predictUpdate({ live, object, type, manager, subresource, resetFields }) });
   }
 

@@ -76,7 +76,8 @@ async function compareAll(cluster: TestServer, random: Random): Promise<void> {
 }
 
 function report(tally: ReadonlyMap<string, { readonly right: number; readonly wrong: number }>): void {
-  let [right, all] = [0, 0];
+  let right = 0;
+  let all = 0;
   for (const [name, counts] of [...tally].sort()) {
     right += counts.right;
     all += counts.right + counts.wrong;

@@ -36,7 +36,8 @@ function findLiveItemPath({ snapshot, code, path }: FindingToFix): FieldPath | u
 
 /** Lists the writes for the merge keys that differ. Empty if the file's item has a key that the live item lacks. */
 function listMergeKeyWrites({ snapshot, path }: FindingToFix, liveItemPath: FieldPath): readonly (FieldValueWrite & { name: string })[] {
-  const [fileElement, liveElement] = [path.at(-1), liveItemPath.at(-1)];
+  const fileElement = path.at(-1);
+  const liveElement = liveItemPath.at(-1);
   if (
     fileElement?.kind !== "key" ||
     liveElement?.kind !== "key" ||

@@ -16,7 +16,8 @@ export const removeDuplicate: FixProvider = {
   findingCodes: ["duplicate-item", "yaml-duplicate-key"],
   propose({ snapshot, code, path, ordinal }) {
     const locations = findFieldLocations(snapshot.object, path, snapshot.kind.type);
-    const [previousLocation, currentLocation] = [locations[ordinal - 1], locations[ordinal]];
+    const previousLocation = locations[ordinal - 1];
+    const currentLocation = locations[ordinal];
     const element = path.at(-1);
     if (element === undefined || currentLocation === undefined) return [];
     const earlierRemoval = [{ path, nth: ordinal - 1 }];

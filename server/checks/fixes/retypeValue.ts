@@ -31,7 +31,8 @@ export const addOrRemoveQuotes: FixProvider = {
       hasSecretValues(object)
         ? `${addsQuotes ? "Add" : "Remove"} the quotes${place}`
         : fitTextIntoTitle(addsQuotes ? `"${text}"` : text, (value) => `${action} ${value}`);
-    const [title, link] = [describeEdit("Change the file to", " in the file"), describeEdit("Change to")];
+    const title = describeEdit("Change the file to", " in the file");
+    const link = describeEdit("Change to");
     // Edit only the quotes, so that no Secret value is part of the edit. Plain numbers, booleans and dates need no escaping.
     const createQuoteEdit = (from: number, to: number): TextEdit => ({ range: { start: from, end: to }, newText: addsQuotes ? '"' : "" });
     const edits = addsQuotes

@@ -45,7 +45,8 @@ export function describeLineOwners(snapshot: Snapshot, manifestPath: FieldPath, 
 function appendLiveValue(ownerPhrase: string, value: Value | undefined): string {
   if (value === undefined || isMap(value) || isList(value)) return ownerPhrase;
   const prefix = `${ownerPhrase} · live `;
-  const [text, remainingLength] = [toSanitizedLine(formatShortValue(value, 200)), maxNoteLength - prefix.length];
+  const text = toSanitizedLine(formatShortValue(value, 200));
+  const remainingLength = maxNoteLength - prefix.length;
   if (text.length <= remainingLength) return prefix + text;
   if (remainingLength < 10 || text.length >= 200) return ownerPhrase;
   const end = text.replace(/"$/, "").slice(1 - remainingLength);

@@ -126,7 +126,8 @@ export function describeChangedFields({ names }: Pick<Snapshot, "names">, fields
       return isNameAmbiguous ? `"${owner.manager}"` : name;
     };
     const formatNames = (owners: readonly ManagedFieldsEntry[]): string => formatList([...new Set(owners.map(nameOwner))]);
-    const [namesAfter, namesBefore] = [formatNames(ownersAfter), formatNames(ownersBefore)];
+    const namesAfter = formatNames(ownersAfter);
+    const namesBefore = formatNames(ownersBefore);
     return `${namesAfter === "" ? "" : `, set by ${namesAfter}`}${namesBefore === "" || namesBefore === namesAfter ? "" : ` (before: ${namesBefore})`}`;
   };
   const unchangedByOwnerText = groupBy(fields.filter(isValueUnchanged), describeOwners);
@@ -191,7 +192,8 @@ function findOwnershipChanges(before: readonly ManagedFieldsEntry[], after: read
     (entries) => new Map(entries.map((entry) => [serializeManagerIdentity(entry), entry.fields])),
   );
   return [...new Set([...(oldFields?.keys() ?? []), ...(newFields?.keys() ?? [])])].reduce((changedFields, id) => {
-    const [oldSet, newSet] = [oldFields?.get(id) ?? emptySet, newFields?.get(id) ?? emptySet];
+    const oldSet = oldFields?.get(id) ?? emptySet;
+    const newSet = newFields?.get(id) ?? emptySet;
     return union(changedFields, union(difference(oldSet, newSet), difference(newSet, oldSet)));
   }, emptySet);
 }

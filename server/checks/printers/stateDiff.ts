@@ -132,6 +132,7 @@ function findFieldOffset(
   if (element === undefined || node === undefined || !("entries" in node)) return undefined;
   const children = listValueChildren(value, type);
   const index = children.findIndex((part) => comparePathElements(part.element, element) === 0);
-  const [part, entry] = [children[index], node.entries[index]];
+  const part = children[index];
+  const entry = node.entries[index];
   return part && entry && (findFieldOffset(entry.value, part, remainingPath) ?? entry.start);
 }

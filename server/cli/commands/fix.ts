@@ -52,9 +52,11 @@ export const fixCommand: CliCommand<FixOptions> = {
     { name: "write", description: "change the files; without it only the diff is printed" },
   ],
   read(parsedFlags) {
-    const [options, writesFiles] = [sharedFlags.read(parsedFlags), parsedFlags.getBoolean("write")];
+    const options = sharedFlags.read(parsedFlags);
+    const writesFiles = parsedFlags.getBoolean("write");
     if (writesFiles && options.inputs.includes("-")) throw new UsageError("--write cannot change stdin: save it to a file first");
-    const [removesUnownedFields, keepLiveValues] = [parsedFlags.getBoolean("unowned"), parsedFlags.list("keep-live")];
+    const removesUnownedFields = parsedFlags.getBoolean("unowned");
+    const keepLiveValues = parsedFlags.list("keep-live");
     if (removesUnownedFields && keepLiveValues.length > 0)
       throw new UsageError("use --unowned or --keep-live: one removes what the other adds");
     const keepLivePaths = keepLiveValues.length === 0 ? undefined : keepLiveValues.filter((text) => text !== "");

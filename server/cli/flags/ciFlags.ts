@@ -27,7 +27,8 @@ const ciFlags: FlagGroup<Pick<CheckOptions, "changedSince" | "base" | "shard" | 
 };
 
 function readBase(parsedFlags: ParsedFlags): string | undefined {
-  const [base, changedSince] = [parsedFlags.getString("base"), parsedFlags.getString("changed-since")];
+  const base = parsedFlags.getString("base");
+  const changedSince = parsedFlags.getString("changed-since");
   if (base === undefined) return undefined;
   if (changedSince !== undefined && changedSince !== base) throw new UsageError("--base and --changed-since must name the same revision");
   const otherSource = ["live", "released"].find((name) => parsedFlags.getString(name) !== undefined);

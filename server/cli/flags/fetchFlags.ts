@@ -14,7 +14,8 @@ export const fetchFlags: FlagGroup<Pick<CheckOptions, "fetch">> = {
     { name: "mirror", value: "FROM=TO", description: "download addresses that start with FROM from TO instead (repeatable)" },
   ],
   read(parsedFlags) {
-    const [hosts, mirrors] = [parsedFlags.list("fetch"), parsedFlags.list("mirror")];
+    const hosts = parsedFlags.list("fetch");
+    const mirrors = parsedFlags.list("mirror");
     if (hosts.length + mirrors.length === 0) return {};
     return { fetch: { allowedHosts: parseAllowedHosts(hosts), mirrors: Object.fromEntries(mirrors.map(parseMirror)) } };
   },

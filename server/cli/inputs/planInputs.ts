@@ -38,7 +38,8 @@ export interface PlanRequest extends PlanOptions {
   readonly transformPlan?: (plan: Plan, getFileName: PlanRun["getFileName"]) => Plan;
 }
 
-const [largeRunFileCount, largeRunLength] = [2_000, 8_000_000];
+const largeRunFileCount = 2_000;
+const largeRunLength = 8_000_000;
 
 /** Plans the inputs, and prints on stderr how they are applied and what was not checked. Undefined where they cannot be read. */
 export async function planInputs(

@@ -34,7 +34,8 @@ export function runWithCodeCache(bundlePath: string): void {
   // zlib has checksums since Node 20.15.
   if (zlib.crc32 === undefined) return void require(bundlePath);
   const sourceBytes = fs.readFileSync(bundlePath);
-  const [sourceChecksum, v8VersionTag] = [zlib.crc32(sourceBytes), cachedDataVersionTag()];
+  const sourceChecksum = zlib.crc32(sourceBytes);
+  const v8VersionTag = cachedDataVersionTag();
   const cacheFile = path.join(`${bundlePath}.compiled`, `${process.arch}-${v8VersionTag.toString(16)}`);
   const cache = readCache(cacheFile, sourceChecksum);
   const script = new Script(`(function (require, module) {${sourceBytes}\n})`, { filename: bundlePath, cachedData: cache?.cachedData });

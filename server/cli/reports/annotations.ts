@@ -56,7 +56,8 @@ export function listAnnotations(run: PlanRun, countsOutOfScope = false): readonl
   const countByIdentity = new Map<string, number>();
 
   function locate({ texts }: Plan, { file, range, message }: SourceLocation & { readonly message: string }) {
-    const [start, end] = [toOneBased(texts.positionAt(file, range.start)), toOneBased(texts.positionAt(file, range.end))];
+    const start = toOneBased(texts.positionAt(file, range.start));
+    const end = toOneBased(texts.positionAt(file, range.end));
     return { message: sanitizeLine(message), file: toRepositoryPath(file, run.repositoryRoots), start, end };
   }
 

@@ -19,7 +19,8 @@ interface DiffLine {
   readonly isNeighbour: boolean;
 }
 
-const [maxPrintedLines, neighbourCount] = [200, 2];
+const maxPrintedLines = 200;
+const neighbourCount = 2;
 /** A list item without a name, or the start of a block scalar. Below these, keys do not tell where a line is. */
 const anonymousParentPattern = /^. *- (?!name: )|[ -][|>][-+\d]{0,2}$/;
 

@@ -40,7 +40,8 @@ function indexObjects(text: string): ReadonlyMap<string, Value> {
 }
 
 function readImage(image: Value | undefined): string | undefined {
-  const [tag, digest] = [valueAt(image, "tag"), stringAt(image, "digest")];
+  const tag = valueAt(image, "tag");
+  const digest = stringAt(image, "digest");
   const version = `${tag ? `:${tag}` : ""}${digest ? `@${digest}` : ""}`;
   const reference = version === "" ? image : `${valueAt(image, "repository") ?? "image"}${version}`;
   return typeof reference === "string" && /^[\w./:@-]{1,400}$/.test(reference)

@@ -137,7 +137,8 @@ function printHeadline(
   countOf: (topic: Topic) => number,
   hasOnlyAffectedUnits: boolean,
 ): string {
-  const [errorCount, warningCount] = [countOf("errors"), countOf("broken") + countOf("warnings")];
+  const errorCount = countOf("errors");
+  const warningCount = countOf("broken") + countOf("warnings");
   const { counts, outcome } = summarize(plans);
   const openChanges = describeOpenChanges(plans, changedFiles);
   const details = [

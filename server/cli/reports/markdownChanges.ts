@@ -24,7 +24,8 @@ const labelsByAction = new Map<PlanAction, string>([
   ["outOfScope", "Uncertain"],
 ]);
 /** Updates and replacements are unfolded up to about one screen. */
-const [maxOpenLines, maxListedTitles] = [40, 100];
+const maxOpenLines = 40;
+const maxListedTitles = 100;
 
 export function listImageItems(diffs: readonly ObjectDiff[]): readonly string[] {
   const occurrences = diffs.flatMap((diff) => (diff.images ?? []).map((image) => ({ image, diff })));

@@ -10,7 +10,8 @@ export interface MarkdownSection {
 
 /** GitHub limits a comment to 65,536 characters. The difference is left for headings and the notes about omitted items. */
 const maxCommentBytes = 62_000;
-const [maxSpanLength, maxVisibleItems] = [1_000, 10];
+const maxSpanLength = 1_000;
+const maxVisibleItems = 10;
 
 export function printSections(allSections: readonly MarkdownSection[]): readonly string[] {
   const sections = allSections.filter(({ items }) => items.length > 0);
@@ -27,7 +28,8 @@ export function printSections(allSections: readonly MarkdownSection[]): readonly
     const omittedCount = items.length - includedItems.length;
     const omission = omittedCount > 0 ? [`${omittedCount} more did not fit into a comment.`] : [];
     if (isFolded) return fold(title, [includedItems.join("\n"), ...omission].join("\n\n"));
-    const [visibleItems, laterItems] = [includedItems.slice(0, maxVisibleItems), includedItems.slice(maxVisibleItems)];
+    const visibleItems = includedItems.slice(0, maxVisibleItems);
+    const laterItems = includedItems.slice(maxVisibleItems);
     const laterFold = laterItems.length > 0 ? [fold(`${laterItems.length} more`, laterItems.join("\n"))] : [];
     return [`#### ${title}`, visibleItems.join("\n").trimEnd(), ...laterFold, ...omission].join("\n\n");
   });

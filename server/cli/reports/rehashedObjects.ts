@@ -12,7 +12,8 @@ export function mergeRehashedObjects(objects: readonly PlannedObject[]): readonl
   const groups = groupBy(objects, ({ object }) => `${object.namespace} ${getIdentityWithoutHash(object)}`);
   return [...groups.values()].flatMap((group): readonly PlannedObject[] => {
     const [created, deleted] = ["create", "delete"].map((action) => group.find((planned) => planned.action === action));
-    const [before, states] = [deleted?.states?.before, created?.states];
+    const before = deleted?.states?.before;
+    const states = created?.states;
     if (group.length > 2 || !created || !before || !states?.after || created.object.name === deleted?.object.name) return group;
     const toState = (object: Value) => ({ object: withoutTracking(object), managedFields: [] });
     return [{ ...created, action: "update", states: { ...states, before: toState(before.object), after: toState(states.after.object) } }];

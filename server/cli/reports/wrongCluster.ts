@@ -12,9 +12,12 @@ import type { Plan } from "../../unit/types/public.ts";
 import type { FindingGroup } from "./findingGroups.ts";
 
 /** With fewer objects or units, a new application is as likely as the wrong cluster. */
-const [minObjects, minUnits] = [5, 3];
-const [minObjectsWithoutError, maxExistingShare] = [20, 0.1];
-const [maxListedFindings, maxListedNotes] = [8, 6];
+const minObjects = 5;
+const minUnits = 3;
+const minObjectsWithoutError = 20;
+const maxExistingShare = 0.1;
+const maxListedFindings = 8;
+const maxListedNotes = 6;
 
 const isMissingPrerequisite = ({ code, severity }: FindingOccurrence["finding"]): boolean =>
   severity === "error" && (code === unknownKind.code || code === namespaceMissing.code);
@@ -29,7 +32,8 @@ export const describeWrongCluster: (plans: readonly Plan[]) => string | undefine
       : [],
   );
   const existingCount = answers.filter(({ exists }) => exists).length;
-  const [isLarge, hasManyUnits] = [answers.length >= minObjectsWithoutError, countUnits(plans) >= minUnits];
+  const isLarge = answers.length >= minObjectsWithoutError;
+  const hasManyUnits = countUnits(plans) >= minUnits;
   const isTelling = listFindings(plans).some(isMissingPrerequisite)
     ? isLarge || (answers.length >= minObjects && countUnits(plans) > 1)
     : isLarge && hasManyUnits;

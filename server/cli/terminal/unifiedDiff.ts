@@ -40,9 +40,11 @@ function printHunk({ oldStart, oldLines, newStart, newLines, lines }: Structured
   // In the unified diff format, an empty range uses the number of the line before it.
   const formatRange = (start: number, count: number): string => `${count === 0 ? start - 1 : start},${count}`;
   const outputLines = [`@@ -${formatRange(oldStart, oldLines)} +${formatRange(newStart, newLines)} @@`];
-  let [oldLine, newLine] = [oldStart - 1, newStart - 1];
+  let oldLine = oldStart - 1;
+  let newLine = newStart - 1;
   for (const line of lines) {
-    const [sign, text] = [line.charAt(0), line.slice(1).replace(/\r$/, "")];
+    const sign = line.charAt(0);
+    const text = line.slice(1).replace(/\r$/, "");
     const displayText = sign === "\\" ? text : sign === "+" ? after.show?.(newLine, text) : before.show?.(oldLine, text);
     outputLines.push(sign + (displayText ?? text));
     if (sign === " " || sign === "-") oldLine++;
@@ -59,6 +61,7 @@ function createFullReplaceHunk(before: string, after: string): StructuredPatchHu
           .replace(/\n$/, "")
           .split("\n")
           .map((line) => sign + line);
-  const [removedLines, addedLines] = [prefixLines("-", before), prefixLines("+", after)];
+  const removedLines = prefixLines("-", before);
+  const addedLines = prefixLines("+", after);
   return { oldStart: 1, oldLines: removedLines.length, newStart: 1, newLines: addedLines.length, lines: [...removedLines, ...addedLines] };
 }

@@ -44,7 +44,8 @@ const bookkeepingPaths = ["managedFields", "resourceVersion", "generation"].map(
 
 export function attributeChanges(before: LiveObject, after: LiveObject, type: SchemaType): readonly (ValueChange | OwnerChange)[] {
   const kind = stringAt(after.object, "kind");
-  const [entriesBefore, entriesAfter] = [toStoredEntries(kind, before.managedFields), toStoredEntries(kind, after.managedFields)];
+  const entriesBefore = toStoredEntries(kind, before.managedFields);
+  const entriesAfter = toStoredEntries(kind, after.managedFields);
   const ownerDiffs = diffOwnership(entriesBefore, entriesAfter);
   const timesBefore = new Map(entriesBefore.map((entry) => [serializeManagerIdentity(entry), entry.time]));
   const hasNewTime = (entry: ManagedFieldsEntry): boolean => timesBefore.get(serializeManagerIdentity(entry)) !== entry.time;

@@ -40,7 +40,8 @@ const contextLength = 20;
 
 /** Two long values are shown from where they begin to differ. */
 function describeValues({ before, after }: ValueChange): string {
-  const [textBefore, textAfter] = [printValue(before), printValue(after)];
+  const textBefore = printValue(before);
+  const textAfter = printValue(after);
   let commonLength = 0;
   while (commonLength < textBefore.length && textBefore[commonLength] === textAfter[commonLength]) commonLength++;
   const isLong = Math.max(textBefore.length, textAfter.length) > maxValueLength;
@@ -74,7 +75,9 @@ function describeOwnerChange({ manager, gained, lost }: OwnerChange): string {
 }
 
 function describeFight({ path, changeCount, between, unknown }: Fight): string {
-  const [field, managers, count] = [printPath(path), formatManagers(between), `(${changeCount} times so far)`];
+  const field = printPath(path);
+  const managers = formatManagers(between);
+  const count = `(${changeCount} times so far)`;
   switch (unknown) {
     case "removal":
       return `${field} keeps being set by ${managers || "unknown"} and removed by unknown ${count}`;

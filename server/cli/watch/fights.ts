@@ -52,7 +52,8 @@ export function createFightTracker(): FightTracker {
     if (isTakenOver || isAtOrBelow(path, fieldPath("status"))) return void alternationsByPath.delete(key);
     const last = alternationsByPath.get(key);
     const continued = last?.digestBefore === digest(after) ? last : undefined;
-    const [changeCount, writer] = [(continued?.changeCount ?? 0) + 1, by ?? continued?.writer];
+    const changeCount = (continued?.changeCount ?? 0) + 1;
+    const writer = by ?? continued?.writer;
     const hasUnknownRemover = after === undefined ? by === undefined : continued?.hasUnknownRemover === true;
     alternationsByPath.set(key, { digestBefore: digest(before), changeCount, writer, hasUnknownRemover });
     if (changeCount < minAlternations) return undefined;

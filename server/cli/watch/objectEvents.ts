@@ -48,7 +48,8 @@ export function createObjectEventReader(type: SchemaType): ObjectEventReader {
   return {
     read(answer) {
       if (answer.state !== "live" && answer.state !== "absent") return [];
-      const [before, after] = [last, decodeClusterAnswer(answer)];
+      const before = last;
+      const after = decodeClusterAnswer(answer);
       // A restarted watch may begin with a version from a cache that lags behind.
       if (before !== undefined && hasOlderResourceVersion(after, before)) return [];
       const isAfterGap = mayHaveSkipped;

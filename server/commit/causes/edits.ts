@@ -79,7 +79,8 @@ function compareValues(scope: Scope, before: Value | undefined, after: LocatedVa
   if (before !== undefined && equalValues(before, after.value)) return [];
   if (isList(before) && (isList(after.value) || after.value === null)) return compareItems(scope, before, listItems(after), after);
   if (isMap(before) ? isMap(after.value) || after.value === null : before === undefined && isMap(after.value) && after.value.size > 0) {
-    const [formerFields, fields] = [isMap(before) ? before : new Map<string, Value>(), getFields(after)];
+    const formerFields = isMap(before) ? before : new Map<string, Value>();
+    const fields = getFields(after);
     const enter = (name: string): Scope => ({ ...descend(scope, name, name), keys: [...scope.keys, name] });
     const locateRemoval = createGapLocator(scope.text, after);
     let previous: LocatedValue | undefined;
@@ -181,6 +182,7 @@ function locateChangedText(text: string, formerText: string): Range | undefined 
 }
 
 function locateLine(text: string, offset: number): Range {
-  const [start, end] = [startOfLine(text, offset), endOfLine(text, offset)];
+  const start = startOfLine(text, offset);
+  const end = endOfLine(text, offset);
   return { start: start + Math.max(0, text.slice(start, end).search(/\S/)), end };
 }

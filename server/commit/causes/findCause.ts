@@ -72,7 +72,8 @@ export async function createCauseFinder(
 
   /** An edit of another object's manifest reaches this one only if that object configures the unit. */
   function canReach(edit: Edit, object: ObjectKey | undefined): boolean {
-    const [kind, name] = [stringAt(edit.document, "kind"), getDocumentName(edit)];
+    const kind = stringAt(edit.document, "kind");
+    const name = getDocumentName(edit);
     if (!inputFiles.has(edit.file)) return false;
     if (name === undefined || stringAt(edit.document, "apiVersion")?.startsWith("kustomize.config.k8s.io/")) return true;
     const { declaration } = run.unit;

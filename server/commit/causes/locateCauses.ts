@@ -97,7 +97,8 @@ export function createCauseLocator(
 
     const gaps = [...run.gaps];
     const findings = run.findings.flatMap((finding) => {
-      const [located, { detail, file, range }] = [locate(finding), finding];
+      const located = locate(finding);
+      const { detail, file, range } = finding;
       // If a comment ignores the failure of the whole unit, add a gap, so that the unit does not count as checked.
       if (located === undefined && isUnitFailure(finding) && !run.isSetAside)
         gaps.push({ cause: "invalid-input", reason: detail, file, range });

@@ -32,7 +32,8 @@ export function revertEdit(edit: Edit, formerText: string, text: string): string
   // A text that is no YAML has a range only if it has a single change.
   if (edit.path.length === 0) return edit.range && formerLines;
   if (hasSeveralChanges(edit)) return undefined;
-  const [former, current] = [openSide(edit.file, formerLines, edit.formerPath, newline), openSide(edit.file, text, edit.path, newline)];
+  const former = openSide(edit.file, formerLines, edit.formerPath, newline);
+  const current = openSide(edit.file, text, edit.path, newline);
   if (former === undefined || current === undefined) return undefined;
   const { expected, candidates } = planRevert(edit, former, current);
   const fallbacks = [() => restoreText(toParent(former), toParent(current)), () => printParent(current, expected)];
@@ -75,7 +76,8 @@ function planReplacement(value: Value, former: Side, current: Side): Attempt {
 }
 
 function planDeletion(former: Side, current: Side): Attempt {
-  const [parent, key] = [getValue(toParent(current)), current.path.at(-1)];
+  const parent = getValue(toParent(current));
+  const key = current.path.at(-1);
   const rest = isMap(parent)
     ? new Map([...parent].filter(([name]) => name !== key))
     : (isList(parent) ? parent : []).filter((_, index) => index !== key);
@@ -94,7 +96,8 @@ function planInsertion(value: Value, former: Side, current: Side): Attempt {
     typeof key === "number"
       ? (isList(parent) ? parent : []).toSpliced(key, 0, value)
       : new Map(isMap(parent) ? parent : []).set(key, value);
-  const [entry, gap] = [findEntry(former), findGap(former, current)];
+  const entry = findEntry(former);
+  const gap = findGap(former, current);
   const candidates = entry === undefined ? [] : [() => restoreGap(entry, gap), () => insertEntry(entry, gap)];
   return { expected: withParent(current, restored), candidates };
 }
@@ -104,14 +107,16 @@ function findGap(former: Side, current: Side): Gap {
   const [parent, key = 0] = [toParent(current), current.path.at(-1)];
   const findSibling = (siblingKey: string | number | undefined): Entry | undefined =>
     siblingKey === undefined ? undefined : findEntry({ ...parent, path: [...parent.path, siblingKey] });
-  const [formerKeys, keys] = [listKeys(getValue(toParent(former))), new Set(listKeys(getValue(parent)))];
+  const formerKeys = listKeys(getValue(toParent(former)));
+  const keys = new Set(listKeys(getValue(parent)));
   const previousKey = typeof key === "number" ? key - 1 : formerKeys.slice(0, formerKeys.indexOf(key)).findLast((name) => keys.has(name));
   const [firstKey] = keys;
   return { text: current.text, parent: findEntry(parent), previous: findSibling(previousKey), first: findSibling(firstKey) };
 }
 
 function restoreText(former: Side, current: Side): string | undefined {
-  const [formerEntry, entry] = [findEntry(former), findEntry(current)];
+  const formerEntry = findEntry(former);
+  const entry = findEntry(current);
   return formerEntry && entry && replaceEntry(entry, formerEntry);
 }
 

@@ -106,7 +106,8 @@ export async function accountForFiles(sides: Sides, changes: UnitChanges, reques
     if (verdict === undefined) return undefined;
 
     const change = before === undefined ? "added" : after === undefined ? "deleted" : "changed";
-    const [entry, text] = [{ file, change, ...verdict } as const, (after ?? before)?.text];
+    const entry = { file, change, ...verdict } as const;
+    const text = (after ?? before)?.text;
     if (verdict.status === "shown" || verdict.status === "noEffect") return { entry, text };
     const { deploymentInput, outOfScope = [] } = head.files.getRules(file) ?? {};
     const isExcluded = deploymentInput === false || (readers.length === 0 && !hasInputName && !removedUnit?.isDeclaredHere);

@@ -202,7 +202,8 @@ export async function findAffectedUnits(sides: Sides): Promise<UnitChanges> {
     const keptIds = new Set(children.map((child) => child.former?.id));
     const droppedChildren = before?.children.filter(({ id }) => !keptIds.has(id)) ?? [];
     if (after.rendered?.rendering.refusal === undefined) for (const { id } of droppedChildren) droppedIds.add(id);
-    const [was, is] = [before?.rendered, after.rendered];
+    const was = before?.rendered;
+    const is = after.rendered;
     const references = was && is ? listChangedReferences(was, is) : [];
     const changedVariables = listChangedVariables(references);
     const changedObjects = listDifferingObjects(listReferenceable(before), listReferenceable(after));

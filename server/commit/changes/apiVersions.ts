@@ -18,7 +18,8 @@ export async function checkApiVersions(plan: PredictedUnit, { differences }: Obj
   const objects: PlannedObject[] = [];
   for (const planned of plan.objects) {
     const difference = planned.removal === undefined ? differences.get(getObjectId(planned.object)) : undefined;
-    const [before, after] = [difference?.before.at(-1), difference?.after.at(-1)];
+    const before = difference?.before.at(-1);
+    const after = difference?.after.at(-1);
     const isSame = after === undefined || before?.key.apiVersion === after.key.apiVersion;
     objects.push(isSame ? planned : await checkApiVersion(planned, before, after, head));
   }

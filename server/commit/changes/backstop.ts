@@ -46,7 +46,8 @@ async function explainUnchangedObjects(plan: Plan, { differences }: ObjectVersio
   const getDifference = ({ object }: PlannedObject): ObjectDifference | undefined => differences.get(getObjectId(object));
   const silentObjects = [...groupBy(plan.objects.filter(isComparedWithLive), ({ object }) => getObjectId(object))].flatMap(
     ([id, entries]) => {
-      const [before, after] = [getDifference(entries[0])?.before.at(-1), getDifference(entries[0])?.after.at(-1)];
+      const before = getDifference(entries[0])?.before.at(-1);
+      const after = getDifference(entries[0])?.after.at(-1);
       const differs = after !== undefined && (before === undefined || !isStoredAlike(before, after));
       return differs && !namedIds.has(id) && entries.every(({ action }) => action === "unchanged") ? entries[0] : [];
     },
@@ -80,11 +81,14 @@ function showDifferingObjects(plan: Plan, { differences }: ObjectVersions, conte
   const sentObjects = plan.objects.filter(({ removal }) => removal === undefined);
   const entriesById = groupBy(sentObjects, ({ object }) => getObjectId(object));
   const replacements = new Map<PlannedObject, PlannedObject>();
-  const [missingObjects, unapplied] = [[] as PlannedObject[], [] as UnappliedChange[]];
+  const missingObjects = [] as PlannedObject[];
+  const unapplied = [] as UnappliedChange[];
   const filesWithGaps = new Set([...plan.gaps, ...plan.outOfScope].map(({ file }) => file));
 
   function showSentObject(entries: readonly PlannedObject[], difference: ObjectDifference): void {
-    const [planned, before, after] = [entries.at(-1), difference.before.at(-1), difference.after.at(-1)];
+    const planned = entries.at(-1);
+    const before = difference.before.at(-1);
+    const after = difference.after.at(-1);
     if (planned === undefined || after === undefined) return;
     const show = (changes: Partial<PlannedObject>): void =>
       void replacements.set(planned, withRenderedDiff({ ...planned, ...changes }, before, after, context));

@@ -71,7 +71,8 @@ export function createFileClosure(
   listDependents: (target: string) => readonly string[] = () => [],
 ): FileClosure {
   const { revision } = sides;
-  const [files, coveredPaths] = [new Set<string>(), new Set<string>()];
+  const files = new Set<string>();
+  const coveredPaths = new Set<string>();
   let hasFolder = false;
   const getLinks = memoize(indexLinks);
   const getChartDependencies = memoize(indexChartDependencies);

@@ -11,7 +11,8 @@ import { isRenderedFrom } from "./renderedFiles.ts";
 /** Whether the two renderings would give different plans. */
 export function haveOtherOutput(before: RenderedUnit, after: RenderedUnit, revision: Revision): boolean {
   if (describeOutcome(before, revision.folder) !== describeOutcome(after, revision.root)) return true;
-  const [objectsBefore, objectsAfter] = [before.rendering.objects.map(getStableValue), after.rendering.objects.map(getStableValue)];
+  const objectsBefore = before.rendering.objects.map(getStableValue);
+  const objectsAfter = after.rendering.objects.map(getStableValue);
   if (objectsBefore.length !== objectsAfter.length) return true;
   if (objectsBefore.every((value, index) => equalValues(value, objectsAfter[index] ?? null))) return false;
   const printSorted = (objects: readonly Value[]): string => JSON.stringify(objects.map((value) => printJson(value)).sort());

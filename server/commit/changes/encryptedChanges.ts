@@ -8,7 +8,8 @@ import { getRepositoryRelativeName } from "../../repository/deployers/public.ts"
 import type { InputChange, Plan } from "../../unit/types/public.ts";
 import { envNamePattern, readVariables } from "./textEntries.ts";
 
-const [maxFiles, maxValues] = [50, 2_000];
+const maxFiles = 50;
+const maxValues = 2_000;
 
 /** No value is shown, since one that SOPS has left readable may be a secret all the same. */
 export async function listEncryptedChanges(revision: Revision, { gaps, texts }: Plan): Promise<readonly InputChange[]> {

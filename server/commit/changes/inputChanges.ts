@@ -27,7 +27,8 @@ import { envNamePattern } from "./textEntries.ts";
 /** Further files are only listed by name. */
 const maxFiles = 50;
 const maxTextLength = 256 * 1024;
-const [yamlNamePattern, jsonnetNamePattern] = [/\.ya?ml$/, /\.(?:jsonnet|libsonnet)$/];
+const yamlNamePattern = /\.ya?ml$/;
+const jsonnetNamePattern = /\.(?:jsonnet|libsonnet)$/;
 /** The inputs that are not YAML, by their names. The first match counts. */
 const textFormats: readonly { readonly namePattern: RegExp; outline(before: string, after: string): Outline | undefined }[] = [
   { namePattern: jsonnetNamePattern, outline: outlineJsonnet },
@@ -78,7 +79,8 @@ async function outlineInput(sides: Sides, plan: Plan, file: string, isUnrendered
   if (role === "overlayInput" && jsonnetNamePattern.test(file)) return undefined;
   if (!yamlNamePattern.test(file)) return role === "template" && !isUnrendered ? undefined : outlineText(file, textBefore, textAfter);
   if (role === "template") return isUnrendered ? outlineTemplate(textBefore, textAfter) : undefined;
-  const [before, after] = [parseDocuments(file, textBefore), parseDocuments(file, textAfter)];
+  const before = parseDocuments(file, textBefore);
+  const after = parseDocuments(file, textAfter);
   if (before === undefined || after === undefined) return undefined;
   // If the kustomization builds, leave out its entries for local manifests: the plan already shows their objects.
   if (kustomizationNames.includes(basename(file)))

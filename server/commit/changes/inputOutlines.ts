@@ -11,7 +11,8 @@ import { readDefinitions, readVariables } from "./textEntries.ts";
 export type Outline = Omit<InputChange, "name">;
 type Scalars = ReadonlyMap<string, Value>;
 
-const [maxValues, maxTemplateLength] = [10_000, 256 * 1024];
+const maxValues = 10_000;
+const maxTemplateLength = 256 * 1024;
 /** Any value may end up in a Secret, so only booleans and the values of these keys are shown. */
 const publicKeyPattern =
   /(?:^|[.[])(?:version|(?:app|chart|default)Version|tag|image|repository|chart|replicas|replicaCount|cpu|memory|size|port|storageClass(?:Name)?)(?:\]\.value)?$/;
@@ -42,7 +43,8 @@ export function outlineDefinitions(before: string, after: string): Outline {
 
 /** Prints the fields of Jsonnet like values. A function can put any field into a Secret, so a file that mentions one shows only keys. */
 export function outlineJsonnet(textBefore: string, textAfter: string): Outline | undefined {
-  const [before, after] = [readJsonnetFields(textBefore), readJsonnetFields(textAfter)];
+  const before = readJsonnetFields(textBefore);
+  const after = readJsonnetFields(textAfter);
   const mayHoldSecret = /secret/i.test(textBefore + textAfter);
   return before && after && outlineScalars(before, after, (key) => !mayHoldSecret && publicKeyPattern.test(key));
 }

@@ -11,7 +11,8 @@ interface Scope {
   itemIndex: number;
 }
 
-const [maxPathLength, maxDepth] = [300, 100];
+const maxPathLength = 300;
+const maxDepth = 100;
 const topLevelKey = "(top level)";
 /** Matches a comment, a text block, a string, a word, a field's colon or any other character. What is not closed runs to the end. */
 const tokenPattern =

@@ -37,7 +37,8 @@ export function matchMovedUnits(
     listOwnTexts(selection, (file) => head.inputTexts.has(toWorkingTreePath(revision, file))),
   );
   const indexByFolderName = (selections: readonly UnitSelection[]) => groupByEachKey(selections, ({ unit }) => unit.name.split("/"));
-  const [newByFolderName, removedByFolderName] = [indexByFolderName(newSelections), indexByFolderName(removedSelections)];
+  const newByFolderName = indexByFolderName(newSelections);
+  const removedByFolderName = indexByFolderName(removedSelections);
   const listNamesakes = ({ unit }: UnitSelection): readonly UnitSelection[] =>
     unit.name.split("/").flatMap((name) => {
       const removed = removedByFolderName.get(name) ?? [];

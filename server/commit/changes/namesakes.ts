@@ -25,7 +25,8 @@ export interface Namesakes {
 }
 
 export function indexNamesakes({ head, base, revision }: Sides): Namesakes {
-  const [findHeadRoots, findBaseRoots] = [createRootFinder(head), createRootFinder(base)];
+  const findHeadRoots = createRootFinder(head);
+  const findBaseRoots = createRootFinder(base);
   const unitsByIdentity = groupBy(
     [...base.selections.values()].flatMap(({ unit }) => (unit.deployer === undefined ? [] : unit)),
     getClusterIdentity,

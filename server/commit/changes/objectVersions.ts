@@ -53,7 +53,8 @@ export interface ObjectVersions {
 /** Undefined if a side has no rendering. `before` is undefined for a new unit. */
 export function pairObjects(sides: Sides, before: BuiltUnit | undefined, after: BuiltUnit): ObjectVersions | undefined {
   if (!hasObjectList(after) || (before !== undefined && !hasObjectList(before))) return undefined;
-  const [was, is] = [before?.rendered, after.rendered];
+  const was = before?.rendered;
+  const is = after.rendered;
   const sameFiles = before === undefined || was !== undefined || is !== undefined ? new Set<string>() : listSameFiles(sides, before, after);
   const hasSameCrds = String(was?.rendering.crds) === String(is?.rendering.crds);
 
@@ -105,7 +106,8 @@ export function listDifferences(
   after: readonly ObjectVersion[],
 ): readonly (readonly [ObjectId, ObjectDifference])[] {
   const groupById = (versions: readonly ObjectVersion[]) => groupBy(versions, ({ key }) => getObjectId(key));
-  const [beforeById, afterById] = [groupById(before), groupById(after)];
+  const beforeById = groupById(before);
+  const afterById = groupById(after);
   const toValues = (versions: readonly ObjectVersion[]): Value => versions.map(({ value }) => value);
   return [...new Set([...afterById.keys(), ...beforeById.keys()])].flatMap((id) => {
     const difference = { before: beforeById.get(id) ?? [], after: afterById.get(id) ?? [] };

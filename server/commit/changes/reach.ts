@@ -40,7 +40,8 @@ export function isReferenceable(object: Value): boolean {
 /** Lists the objects that only one of two lists has. */
 export function listDifferingObjects(before: readonly Value[], after: readonly Value[]): readonly Value[] {
   const index = (objects: readonly Value[]): Map<string, Value> => new Map(objects.map((object) => [printJson(object), object]));
-  const [was, is] = [index(before), index(after)];
+  const was = index(before);
+  const is = index(after);
   return [...was, ...is].flatMap(([text, object]) => (was.has(text) && is.has(text) ? [] : [object]));
 }
 

@@ -48,8 +48,11 @@ export async function reportRemovedObjects(plan: Plan, versions: ObjectVersions,
   if (removed.length === 0) return plan;
   const indexRemovals = (isKept: boolean) =>
     indexObjectKeys(plan.objects.flatMap(({ object, removal, action }) => (removal && isKept === (action === "unchanged") ? object : [])));
-  const [deletedKeys, keptKeys] = [indexRemovals(false), indexRemovals(true)];
-  const [objects, gaps, unapplied] = [[...plan.objects], [...plan.gaps], [...(plan.unapplied ?? [])]];
+  const deletedKeys = indexRemovals(false);
+  const keptKeys = indexRemovals(true);
+  const objects = [...plan.objects];
+  const gaps = [...plan.gaps];
+  const unapplied = [...(plan.unapplied ?? [])];
   const leftByKubectl: ObjectVersion[] = [];
   const undeletedNames: string[] = [];
   const isStillWritten = createStillWrittenTest(context.sides);

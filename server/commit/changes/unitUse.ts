@@ -38,7 +38,8 @@ export function isLeftOutOfSource({ files }: UnitTree, file: string): boolean {
 export function createUnitUses(sides: Sides, changed: FileClosure, findFormerUnit: (unit: ApplyUnit) => ApplyUnit | undefined): UnitUses {
   const { head, base, revision } = sides;
   const usesById = new Map<string, UnitUse>();
-  const [listHeadRivals, listBaseRivals] = [createRivalLister(head, revision.root), createRivalLister(base, revision.folder)];
+  const listHeadRivals = createRivalLister(head, revision.root);
+  const listBaseRivals = createRivalLister(base, revision.folder);
 
   function getUse(unit: ApplyUnit): UnitUse {
     return getOrCompute(usesById, unit.id, () => {

@@ -19,7 +19,8 @@ const printObjects = memoize(({ objects }: Rendering): string => objects.map(({ 
 export async function findUnusedValues(head: RenderedUnit, former: RenderedUnit | undefined): Promise<readonly UnitFindingDraft[]> {
   const { chart, probeValues, leftOut, errors } = head.rendering;
   if (leftOut !== undefined || errors !== undefined || (former !== undefined && former.rendering.probeValues === undefined)) return [];
-  const [probe, formerProbe] = [probeValues?.(), former?.rendering.probeValues?.()];
+  const probe = probeValues?.();
+  const formerProbe = former?.rendering.probeValues?.();
   if (probe === undefined) return [];
   const formerIds = new Set(formerProbe?.given.map(({ keys }) => toId(keys)));
   const printGiven = ({ given }: ValuesProbe): string =>

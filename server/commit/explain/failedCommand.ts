@@ -80,7 +80,8 @@ const otherTools: OptionsByPattern = [
 ];
 
 /** How much text around an error may name its tool. A log can hold the output of several. */
-const [lookbehindLength, lookaheadLength] = [800, 400];
+const lookbehindLength = 800;
+const lookaheadLength = 400;
 
 /** Returns a function that identifies the command behind the error at an offset of the text. */
 export function createCommandIdentifier(text: string): (offset: number) => FailedCommand {

@@ -135,11 +135,9 @@ function findErrorFieldPath({ fieldPathFormat }: KnownApplyError, text: string, 
     : new RegExp(String.raw` \[?(${pathPattern})$`).exec(` ${text.slice(Math.max(0, end - 400), end)}`)?.[1];
 }
 
-const [kindPattern, namespacePattern, namePattern] = [
-  String.raw`(?<kind>\w{1,63})`,
-  String.raw`(?<namespace>[\w-]{0,63})`,
-  String.raw`(?<name>[\w.:-]{0,252}\w)`,
-];
+const kindPattern = String.raw`(?<kind>\w{1,63})`;
+const namespacePattern = String.raw`(?<namespace>[\w-]{0,63})`;
+const namePattern = String.raw`(?<name>[\w.:-]{0,252}\w)`;
 const objectMentionPatterns: readonly RegExp[] = [
   String.raw`object \(?${namespacePattern}/${namePattern};? \S{1,300} Kind=${kindPattern}`,
   String.raw`Kind=${kindPattern}: ${namePattern}\) keeps changing`,

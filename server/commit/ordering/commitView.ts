@@ -22,7 +22,8 @@ export function createCommitPredictor(
   { getSettings, getHistory }: CommitContext,
 ): (unit: CommitUnit, index: number) => Promise<PredictedUnit> {
   const ownRuns: readonly Plan[] = units.map(({ prediction }) => runUnit(prediction));
-  const [order, allRuns] = [createUnitOrder(ownRuns), [...unorderedRuns, ...ownRuns]];
+  const order = createUnitOrder(ownRuns);
+  const allRuns = [...unorderedRuns, ...ownRuns];
   const provided = ownRuns.flatMap((provider, index) => units[index]?.prerequisites.map((one) => ({ ...one, provider })) ?? []);
   return async ({ prediction, predictAgain }, index) => {
     const run = ownRuns[index] ?? prediction;

@@ -71,7 +71,8 @@ export async function addLossesOfMixedStates(run: PredictedUnit, commit: CommitR
  */
 function findChangedUnit(run: PredictedUnit, { order }: CommitRuns): ChangedUnit | undefined {
   const { deployer: controller, source: files } = run.unit;
-  const [spec, liveSpec] = [valueAt(controller?.value, "spec"), run.deployment?.liveSpec];
+  const spec = valueAt(controller?.value, "spec");
+  const liveSpec = run.deployment?.liveSpec;
   if (controller === undefined || spec === undefined || liveSpec === undefined || run.decision?.cause === "waiting") return undefined;
   const findUpdater = (key: ObjectKey): Plan | undefined =>
     order.listEntries(getObjectId(key), run).find(({ planned }) => planned.action === "update" && !isDeferred(planned))?.unit;

@@ -45,7 +45,8 @@ export function listPrerequisites(plan: PredictedUnit, { rendering, release }: R
   const isInstalledByHelm = release !== undefined && release.operation !== "template";
   const planned = runUnit(plan).objects.flatMap(({ object: { kind, name }, action, fate }): Prerequisite | readonly never[] => {
     const isDeferred = fate?.when === "later";
-    const [isNew, isChanged] = [action === "create", action === "update" || action === "replace"];
+    const isNew = action === "create";
+    const isChanged = action === "update" || action === "replace";
     if (kind === "Namespace" && isNew) return { crd: undefined, name, isNew, isDeferred, servesOwnUnit: true };
     if (kind !== "CustomResourceDefinition" || !(isNew || isChanged)) return [];
     const isCrd = ({ value }: { readonly value: Value }): boolean => formatKindAndName(value) === `${kind} ${name}`;

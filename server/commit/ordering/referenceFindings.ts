@@ -95,7 +95,8 @@ export function wordBrokenReferences(broken: readonly BrokenReference[]): Readon
   for (const group of groups.values()) {
     const [{ user, reference, offer, loss, filler, nearest, isSeen }] = group;
     const owner = (isAtLoss(group[0]) && loss) || user;
-    const [target, sites] = [describeTarget(reference, offer !== undefined), group.map(getSite)];
+    const target = describeTarget(reference, offer !== undefined);
+    const sites = group.map(getSite);
     const userNames = [...new Set(group.map((one) => formatObjectKey(one.user.planned.object)))];
     const suggestion = nearest && (nearest.namespace === reference.namespace ? nearest.name : `${nearest.namespace}/${nearest.name}`);
     const cause =

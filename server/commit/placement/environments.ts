@@ -70,7 +70,8 @@ const stagePattern = /(?<![a-z])(?:dev|test|qa|uat|stag|preprod|prod)(?=(?:elop|
 /** Whether two paths, relative to the repository, name different clusters or stages. A path that names none may be for any. */
 export function areOtherEnvironments(a: string, b: string): boolean {
   const differ = (readName: (text: string) => string | undefined): boolean => {
-    const [first, second] = [readName(a), readName(b)];
+    const first = readName(a);
+    const second = readName(b);
     return first !== undefined && second !== undefined && first !== second;
   };
   return (

@@ -45,7 +45,9 @@ export type PlanInCluster = (
 
 const here: Placement = { runsHere: true };
 /** Limits on the other units that are planned to place one. */
-const [maxParents, maxDepth, maxWitnesses] = [3, 6, 5];
+const maxParents = 3;
+const maxDepth = 6;
+const maxWitnesses = 5;
 const maxCachedEvidence = 64;
 
 /** `selections` are all that the inputs select, before changes or shards narrow them. */

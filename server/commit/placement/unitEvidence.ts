@@ -25,7 +25,8 @@ export async function readEvidence(
   loadFormerTexts: () => Promise<FormerTexts>,
 ): Promise<EvidenceReading> {
   const { plan } = await planSelectedUnit(planner, selection, probeOptions);
-  const [evidence, files] = [toEvidence(plan), plan.texts.files];
+  const evidence = toEvidence(plan);
+  const files = plan.texts.files;
   let formerEvidence: Promise<UnitEvidence> | undefined;
 
   async function readFormerEvidence(): Promise<UnitEvidence> {
@@ -63,7 +64,8 @@ export function isNewUnit({ declaredAt, deployer }: ApplyUnit, formerTexts: Form
   return deployer !== undefined && deployer.generatedBy === undefined && !formerText.includes(deployer.name);
 }
 
-const [maxChangedFiles, maxFileBytes] = [2_000, 1024 * 1024];
+const maxChangedFiles = 2_000;
+const maxFileBytes = 1024 * 1024;
 
 /** Reads the committed texts of the files that have uncommitted changes. Empty outside a Git repository. */
 export async function readCommittedVersions(roots: readonly string[]): Promise<FormerTexts> {

@@ -42,7 +42,8 @@ export function hasOwnLiveObject({ objects }: UnitOutline): boolean {
 /** Whether most of a unit's objects come from the same files as another's, or have the same names. */
 export function isVariantOf({ objects }: UnitOutline, other: UnitOutline): boolean {
   const getName = ({ object }: Pick<PlannedObject, "object">): string => `${object.kind} ${object.name}`;
-  const [files, names] = [new Set(other.objects.map(({ file }) => file)), new Set(other.objects.map(getName))];
+  const files = new Set(other.objects.map(({ file }) => file));
+  const names = new Set(other.objects.map(getName));
   const commonCount = objects.filter((object) => files.has(object.file) || names.has(getName(object))).length;
   return 2 * commonCount > Math.min(objects.length, other.objects.length);
 }

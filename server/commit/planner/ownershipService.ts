@@ -188,7 +188,8 @@ export function createOwnershipService(workspace: Workspace, serviceOptions: Ser
       // Every shard takes the units in the same order, since the second one to create an object gets the warning.
       const positionsById = new Map([...seenUnitIds].map((id, position) => [id, position]));
       const firstLevel = [...units, ...contextUnits].sort((a, b) => (positionsById.get(a.id) ?? 0) - (positionsById.get(b.id) ?? 0));
-      let [doneCount, totalCount] = [0, firstLevel.length];
+      let doneCount = 0;
+      let totalCount = firstLevel.length;
       for (let currentLevel = firstLevel; currentLevel.length > 0; ) {
         await planner.index(currentLevel);
         const nextLevel: ApplyUnit[] = [];

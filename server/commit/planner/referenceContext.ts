@@ -13,7 +13,8 @@ import type { UnitSelection } from "../selection/selectUnits.ts";
 import type { UnitTree } from "../selection/unitTree.ts";
 
 /** Limit the work for a commit that removes much, or whose targets many units share. */
-const [maxTargets, maxOtherUnits] = [100, 10];
+const maxTargets = 100;
+const maxOtherUnits = 10;
 
 /** `completeIds` are the units of which the run has planned all objects. */
 export function createReferenceContext(

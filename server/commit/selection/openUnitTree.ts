@@ -29,7 +29,8 @@ export function openUnitTree(
   const { files, catalog } = workspace;
   const inputs: InputFileText[] = [];
   const inputTexts = new Map<string, string>();
-  const [indexedFiles, indexedFolders] = [new Set<string>(), new Set<string>()];
+  const indexedFiles = new Set<string>();
+  const indexedFolders = new Set<string>();
   const getFilesForUnit = createUnitFilesFactory(files, inputs, createOtherClusterTest(workspace));
   let gitOpsScan: Promise<unknown> | undefined;
   let hasIndexed = false;

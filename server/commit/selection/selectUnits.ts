@@ -46,7 +46,9 @@ export async function selectUnits(
     inputs.map(({ name, path = name, text }) => workspace.catalog.findUnitsListedIn(path, text)),
   );
   const inputPaths = new Set(inputs.map((input) => input.path));
-  const [appliedInputs, unusedInputs, unrenderedUnits] = [[] as InputFileText[], [] as InputFileText[], [] as ApplyUnit[]];
+  const appliedInputs = [] as InputFileText[];
+  const unusedInputs = [] as InputFileText[];
+  const unrenderedUnits = [] as ApplyUnit[];
   for (const [index, input] of inputs.entries()) {
     if (listedUnitsPerInput[index]?.length !== 0 || isJsonnetOfOtherUnit(workspace, input, inputPaths)) continue;
     const unrenderedUnit = findUnrenderedSource(workspace, input, inputPaths);
@@ -93,7 +95,8 @@ function selectUnitsForInputFiles(
     return rendered.length > 0 ? rendered : [{ input, key: `folder:${folder}` }];
   });
   const selections = [...groupBy(usages, ({ key }) => key).values()].map((group) => {
-    const [{ unit }, inputs] = [group[0], group.map(({ input }) => input)];
+    const { unit } = group[0];
+    const inputs = group.map(({ input }) => input);
     return unit ? { unit, inputs, isWhole: wholeUnitIds.has(unit.id) } : selectPlainManifests(files, inputs);
   });
   const innerUsages = unitsPerInput.flatMap(({ input, units }) =>

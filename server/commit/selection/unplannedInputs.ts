@@ -29,7 +29,8 @@ export function createUnusedFilePlan(
   { unit, inputs }: UnitSelection,
   planner: Workspace & { getRuleConfig(file: string): RuleSettings },
 ): Plan {
-  const [{ file }, text] = [unit.declaredAt, inputs.find((input) => input.path === unit.declaredAt.file)?.text ?? ""];
+  const { file } = unit.declaredAt;
+  const text = inputs.find((input) => input.path === unit.declaredAt.file)?.text ?? "";
   const line = /^apiVersion:.*/m.exec(text);
   const range = { start: line?.index ?? 0, end: (line?.index ?? 0) + (line?.[0].length ?? 0) };
   const { files, catalog } = planner;

@@ -91,7 +91,8 @@ async function openEarlierCommit(sides: Sides, changes: UnitChanges, revision: R
   }
 
   function isParent(parent: ApplyUnit, other: ApplyUnit): boolean {
-    const [successor, parentsSuccessor] = [changes.findSuccessor(other), changes.findSuccessor(parent)];
+    const successor = changes.findSuccessor(other);
+    const parentsSuccessor = changes.findSuccessor(parent);
     return successor !== undefined && parentsSuccessor !== undefined && changes.findParent(successor) === parentsSuccessor;
   }
 

@@ -96,7 +96,8 @@ export async function simulateBase(sides: Sides, changes: UnitChanges): Promise<
     ({ object }) => [getObjectId(object.key)],
   );
   const unitsByControllerId = groupByEachKey(deployedUnits, ({ controller }) => (controller ? [getObjectId(controller.key)] : []));
-  const [findHeadRoots, findBaseRoots] = [createRootFinder(head), createRootFinder(base)];
+  const findHeadRoots = createRootFinder(head);
+  const findBaseRoots = createRootFinder(base);
   const listFormerRoots = (unit: ApplyUnit): readonly string[] => findBaseRoots(unit).map((root) => toWorkingTreePath(revision, root));
   const mayLackLimitRanges = [...head.inputTexts].some(
     ([file, text]) => text.includes("kind: LimitRange") && !head.catalog.findUnitsUsing(file).every(isAffected),

@@ -20,7 +20,8 @@ export function settleUnchangedUnknowns(
 ): PredictedUnit {
   const { before, after } = renderings ?? {};
   const groupByName = (unit: RenderedUnit | undefined) => groupBy(unit?.rendering.objects ?? [], ({ value }) => formatKindAndName(value));
-  const [formerObjects, objects] = [groupByName(before), groupByName(after)];
+  const formerObjects = groupByName(before);
+  const objects = groupByName(after);
   const changedVariables = before && after ? listChangedVariables(listChangedReferences(before, after)) : [];
   const print = (group: readonly RenderedObject[] = []): string => printJson(group.map(({ value }) => value));
   const isSame = (name: string): boolean =>

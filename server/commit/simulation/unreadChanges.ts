@@ -112,8 +112,10 @@ function includesEdits(whole: ObjectDifference, part: ObjectDifference): boolean
 
 /** Lists the values that an object loses and gains, each with its path. */
 const listEdits = memoize(({ before, after }: ObjectDifference): ReadonlySet<string> => {
-  const [was, is] = [new Set(listLeaves(before.map(({ value }) => value))), new Set(listLeaves(after.map(({ value }) => value)))];
-  const [lost, gained] = [[...was].filter((leaf) => !is.has(leaf)), [...is].filter((leaf) => !was.has(leaf))];
+  const was = new Set(listLeaves(before.map(({ value }) => value)));
+  const is = new Set(listLeaves(after.map(({ value }) => value)));
+  const lost = [...was].filter((leaf) => !is.has(leaf));
+  const gained = [...is].filter((leaf) => !was.has(leaf));
   return new Set([...lost.map((leaf) => `-${leaf}`), ...gained.map((leaf) => `+${leaf}`)]);
 });
 

@@ -113,7 +113,8 @@ export function withChanges(session: Session, getOptions: () => WorkspaceOptions
     const ownPlans = isChecked ? await session.getPlans(uri, { objectFindings: false }) : [];
     const ownFindings = await listOwnFindings(uri, followed);
     const snapshot = store.getSnapshot();
-    const [{ changes }, checkPlans] = [snapshot, listStandingCheckPlans(snapshot, ownPlans)];
+    const { changes } = snapshot;
+    const checkPlans = listStandingCheckPlans(snapshot, ownPlans);
     if (followed === undefined || (changes.comparisons.length + checkPlans.length === 0 && !changes.isOutdated)) return ownFindings;
     const { file, text, revision: lastRevision } = followed;
     const plans = checkPlans.length === 0 ? listChangePlans(changes) : [...listChangePlans(changes), ...checkPlans];
@@ -203,7 +204,8 @@ export function withChanges(session: Session, getOptions: () => WorkspaceOptions
     getStatus,
     async hoverAt(uri, offset) {
       const hover = await session.hoverAt(uri, offset, createStandingFinder(uri));
-      const [followed, { changes }] = [filesByUri.get(uri), store.getSnapshot()];
+      const followed = filesByUri.get(uri);
+      const { changes } = store.getSnapshot();
       if (followed === undefined || changes.isOutdated) return hover;
       return linkLossFixes(hover, listPlansOfFile(listChangePlans(changes), followed.file), followed, offset);
     },

@@ -164,7 +164,8 @@ export function createComparisonPlanner(root: string): ComparisonPlanner {
           head.files.getRole(file).kind === "savedLive" || plans.some((one) => one.texts.files.includes(file));
         return reason === undefined || isCovered() ? [] : { file, reason };
       });
-      const [changed, skipped] = [new Set(changedFiles), new Set(skippedFiles.map(({ file }) => file))];
+      const changed = new Set(changedFiles);
+      const skipped = new Set(skippedFiles.map(({ file }) => file));
       const accounts = await accountForFiles({ plans, isInScope: (file) => changed.has(file) && !skipped.has(file) });
       const comparison = { ...result, ref, changedFiles, skippedFiles, uncheckedFiles: selectListedFiles(accounts) };
       [last, isLastValid] = [{ comparison, planUnit }, true];

@@ -88,7 +88,8 @@ export function addSupplements(
   const plansById = new Map(livePlans.map((plan) => [plan.unit.id, plan]));
   for (const basePlan of basePlans) {
     const { id } = basePlan.unit;
-    const [livePlan, supplement] = [plansById.get(id), supplements.get(id)];
+    const livePlan = plansById.get(id);
+    const supplement = supplements.get(id);
     if (supplement === undefined) continue;
     plansById.set(id, livePlan === undefined || supplement === "whole" ? basePlan : addLosses(livePlan, basePlan, supplement));
   }

@@ -3,7 +3,8 @@ import { setImmediate, setTimeout } from "node:timers/promises";
 import type { Workspace } from "../../repository/catalog/public.ts";
 import type { InputFileText, OwnershipService, Plan } from "../../unit/types/public.ts";
 
-const [sliceMs, keystrokeMs] = [1, 15];
+const sliceMs = 1;
+const keystrokeMs = 15;
 
 /**
  * Wraps a workspace so that each build and scan yields. A cancelled plan runs on to the end of its stage, so it then

@@ -67,7 +67,8 @@ export function createEditorResultPublisher(
   }
 
   async function listDiagnostics(session: Session, uri: string): Promise<Diagnostic[]> {
-    const [findings, problems] = [await session.getDiagnostics(uri), await session.getRulesProblems(uri)];
+    const findings = await session.getDiagnostics(uri);
+    const problems = await session.getRulesProblems(uri);
     const document = documents.get(uri);
     if (document === undefined) return [];
     return [

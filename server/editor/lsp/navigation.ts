@@ -9,7 +9,9 @@ import { toFilePath } from "./editorSettings.ts";
 import type { LspHandlerContext } from "./feature.ts";
 import { toProtocolRange } from "./protocol.ts";
 
-const [maxFiles, maxFileBytes, maxLocations] = [20_000, 4 * 1024 * 1024, 1_000];
+const maxFiles = 20_000;
+const maxFileBytes = 4 * 1024 * 1024;
+const maxLocations = 1_000;
 
 export function handleNavigation({ connection, documents, answer }: LspHandlerContext, listRoots: () => readonly string[]): void {
   /** Lists the places that name the same object as the text at a position, the nearest files first. */

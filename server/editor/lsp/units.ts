@@ -94,7 +94,8 @@ export function handleUnitViews(context: LspHandlerContext): void {
         openFileFindingKeys.add(getFindingKey(finding, finding.unitName ?? toFilePath(uri) ?? uri));
     }
     const changePlans = listChangePlans(getStore(session).getSnapshot().changes);
-    const [changedIds, tabFiles] = [new Set(changePlans.map(({ unit }) => unit.id)), new Set(tabs.map(toFilePath))];
+    const changedIds = new Set(changePlans.map(({ unit }) => unit.id));
+    const tabFiles = new Set(tabs.map(toFilePath));
     const otherPlans = results.flatMap(({ unit, sourcedPlans }) => (changedIds.has(unit.id) ? [] : sourcedPlans.map(({ plan }) => plan)));
     return foldProblems([...changePlans, ...otherPlans]).flatMap((plan) =>
       listFindingsForEditor(plan)
@@ -120,7 +121,8 @@ export function handleUnitViews(context: LspHandlerContext): void {
     const planned = (await planObject(session, target))?.planned;
     if (planned?.states?.before === undefined) return { problem: "The live object is not available" };
     const { snapshot, states, object } = planned;
-    const [path, title] = [deserializePath(pathData) ?? [], toSanitizedLine(`${object.kind} ${object.name}`)];
+    const path = deserializePath(pathData) ?? [];
+    const title = toSanitizedLine(`${object.kind} ${object.name}`);
     if (snapshot !== undefined && "live" in snapshot.live)
       return buildLiveObjectResponse({ ...snapshot, live: snapshot.live }, getViewObjectId(object), path, manager);
     // An object that the unit deletes has no manifest and so no snapshot: print its live state without owner comments.

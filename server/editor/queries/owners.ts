@@ -31,7 +31,8 @@ function findManifestFieldOwners(
   yamlDocument: YamlDocument,
   range: Range,
 ): readonly LocatedFieldOwners[] {
-  const [start, end] = [Math.max(range.start, yamlDocument.start), Math.min(range.end, yamlDocument.start + yamlDocument.text.length)];
+  const start = Math.max(range.start, yamlDocument.start);
+  const end = Math.min(range.end, yamlDocument.start + yamlDocument.text.length);
   if (start >= end) return [];
   const snapshots = analysis.getSnapshots(file, yamlDocument);
   return [...file.text.slice(start, end).matchAll(/.+/g)].flatMap(({ 0: line, index }) => {

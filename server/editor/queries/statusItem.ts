@@ -117,7 +117,8 @@ function findObstacle(objects: readonly PlannedObject[], isMostUrgent: boolean):
 }
 
 export function describeClusterFailure(object: PlannedObject): string | undefined {
-  const [{ live }, context] = [object, getPlaceName(object)];
+  const { live } = object;
+  const context = getPlaceName(object);
   switch (live?.state === "live" ? live.stale?.state : live?.state) {
     case "unreachable":
       return `${context} unreachable`;

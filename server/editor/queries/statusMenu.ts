@@ -29,7 +29,8 @@ export async function buildStatusMenu(
   findStanding?: StandingFinder,
 ): Promise<StatusMenu> {
   const { builds, sources } = context;
-  const [build, plans] = [builds.getBuild(file), planOpenFile(context, file)];
+  const build = builds.getBuild(file);
+  const plans = planOpenFile(context, file);
   const [candidate] = listBuilds(builds.listUnits(file), "candidate");
   const appliedFile = build?.file ?? file;
   const objectAtCursor = candidate ? undefined : context.findObjectPositionAt(file, offset)?.object;

@@ -71,7 +71,8 @@ export function listUnitStatuses(context: QueryContext, file: OpenFile, units: r
 }
 
 function combineUnitStatuses(context: QueryContext, file: OpenFile, units: readonly PlannedFileUnit[]): PlanStatus | undefined {
-  const [ownUnits, otherUnits] = [units.filter(isOwnUnit), units.filter((unit) => !isOwnUnit(unit))];
+  const ownUnits = units.filter(isOwnUnit);
+  const otherUnits = units.filter((unit) => !isOwnUnit(unit));
   const otherStatuses = listUnitStatuses(context, file, otherUnits);
   const affectedUnits = otherStatuses.filter(({ icon }) => icon === "dataLoss" || icon === "fails" || icon === "changes");
   const unaffectedUnits = otherUnits.filter(({ plan }) => !affectedUnits.some((unit) => unit.plan === plan));

@@ -108,7 +108,8 @@ export function toShownFinding({ file, related, ...finding }: PlanFinding, { tex
 export function followEdit(revision: FindingRevision, text: string): FindingRevision {
   const { text: oldText } = revision;
   if (oldText === text || revision.added.length === 0) return revision;
-  const [edit, shift] = [computeSpanningEdit(oldText, text).range, text.length - oldText.length];
+  const edit = computeSpanningEdit(oldText, text).range;
+  const shift = text.length - oldText.length;
   const move = (range: Range): Range => (range.start < edit.start ? range : shiftRange(range, shift));
   const added = revision.added
     .filter(({ range }) => !rangesTouch(range, edit))

@@ -97,7 +97,8 @@ export function createWorkspaceCheck({ createService, readText, onChange }: Chec
 
   async function runAgain(): Promise<void> {
     if (!result.isOutdated) return;
-    const [refreshed, countAtStart] = [inputs, changeCount];
+    const refreshed = inputs;
+    const countAtStart = changeCount;
     refreshed.cache.invalidate([...result.editedFiles]);
     result = { ...result, editedFiles: new Set() };
     let outcome: Pick<CheckResult, "plans" | "problem"> = { plans: [], problem: failureReason };

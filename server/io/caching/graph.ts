@@ -179,7 +179,8 @@ export function createGraph(): IncrementalGraph {
     }
 
     private recompute(): void {
-      const [outerDependencies, previousCheckedAt] = [currentDependencies, this.checkedAtRevision];
+      const outerDependencies = currentDependencies;
+      const previousCheckedAt = this.checkedAtRevision;
       const dependencies: Dependency[] = [];
       currentDependencies = dependencies;
       this.checkedAtRevision = beingComputed;

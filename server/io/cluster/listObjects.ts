@@ -4,7 +4,8 @@ import { isValidPathSegment, toGroupVersionPath } from "./apiPaths.ts";
 import type { ApiServerConnection } from "./connection.ts";
 import type { ListableCustomResource, ObjectList } from "./ports.ts";
 
-const [pageSize, maxPages] = [100, 50];
+const pageSize = 100;
+const maxPages = 50;
 
 /** Lists a resource's objects in `namespace`, or else in all namespaces. A partial list is a failure. */
 export async function listObjects(

@@ -2,7 +2,9 @@
 import fs, { type Stats } from "node:fs";
 import { promisify } from "node:util";
 
-const [fstat, read, close] = [promisify(fs.fstat), promisify(fs.read), promisify(fs.close)];
+const fstat = promisify(fs.fstat);
+const read = promisify(fs.read);
+const close = promisify(fs.close);
 /** Without O_NONBLOCK, opening a FIFO waits for a writer. Windows has neither FIFOs nor the flag. */
 const openFlags = fs.constants.O_RDONLY | (fs.constants.O_NONBLOCK ?? 0);
 export const maxSyncReadBytes: number = 256 * 1024;

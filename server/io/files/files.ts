@@ -120,7 +120,8 @@ export function createWorkspaceFiles(initialOptions: WorkspaceFilesOptions): Wor
     options.onUnread?.(file, code);
   };
   const savedObjects = createSavedLiveObjectIndex(onUnread);
-  const [kustomizationGaps, indexGaps] = [createUnindexedPaths(), createUnindexedPaths()];
+  const kustomizationGaps = createUnindexedPaths();
+  const indexGaps = createUnindexedPaths();
   const createUnreadableRecorder =
     (gaps: UnindexedPaths): UnreadableFileHandler =>
     (file, code) => {
@@ -134,7 +135,8 @@ export function createWorkspaceFiles(initialOptions: WorkspaceFilesOptions): Wor
     return isIndexedFileName(file) || !["EACCES", "EPERM", "ENOTDIR"].includes(code);
   };
   const isDiskFixed = initialOptions.assumesUnchangingDisk === true;
-  let [unsavedTexts, areKustomizationsCurrent] = [new Map<string, string>() as ReadonlyMap<string, string>, true];
+  let unsavedTexts = new Map<string, string>() as ReadonlyMap<string, string>;
+  let areKustomizationsCurrent = true;
   const getUnsavedText = (file: string): string | undefined => unsavedTexts.get(file);
   const isDiskUnchanged = (): boolean => isDiskFixed && areKustomizationsCurrent;
   const kustomizations = createKustomizationIndex(createUnreadableRecorder(kustomizationGaps), isDiskUnchanged, getUnsavedText);
@@ -265,7 +267,8 @@ export function createWorkspaceFiles(initialOptions: WorkspaceFilesOptions): Wor
       return explicitKindCache.get(kindKey);
     },
     async refreshRepositoryIndex(changedFiles) {
-      const [allowedRoots, earlierGap] = [await resolveAllowedRoots(), indexGaps.findFirst()];
+      const allowedRoots = await resolveAllowedRoots();
+      const earlierGap = indexGaps.findFirst();
       let declaringFiles: ReadonlySet<string> | undefined;
       const hasChanged = await indexGaps.rescan(
         () => index.refresh(getRepositoryRoots(), allowedRoots, changedFiles),

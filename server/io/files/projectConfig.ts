@@ -53,7 +53,8 @@ interface ProjectConfig extends ParsedPathRules {
   readonly text: string;
 }
 
-const [maxBytes, maxTotalBytes] = [1024 * 1024, 64 * 1024 * 1024];
+const maxBytes = 1024 * 1024;
+const maxTotalBytes = 64 * 1024 * 1024;
 
 export function createProjectConfigs(onUnread: UnreadableFileHandler, getRepositoryRoots: () => readonly string[]): ProjectConfigs {
   const configFiles = createParsedFileCache({

@@ -43,7 +43,8 @@ interface SavedDocument {
 }
 
 /** Size limits for saved files, whose text stays in memory. A dump of a large cluster is about 50 MB. */
-const [maxBytes, maxTotalBytes] = [100 * 1024 * 1024, 200 * 1024 * 1024];
+const maxBytes = 100 * 1024 * 1024;
+const maxTotalBytes = 200 * 1024 * 1024;
 
 export function createSavedLiveObjectIndex(onUnread: UnreadableFileHandler): SavedLiveObjectIndex {
   const files = createParsedFileCache({ parse: splitSavedDocuments, maxBytes, maxTotalBytes, onUnread, isUserSupplied: true });

@@ -11,7 +11,8 @@ const decoders = new Map<string, TextDecoder>();
 /** The text without its byte order mark. With `fatal`, invalid bytes throw instead of becoming U+FFFD. Of a file that git-crypt has locked, only the header is returned. */
 export function decodeText(bytes: Uint8Array, options: { readonly fatal?: boolean } = {}): string {
   if (bytes[0] === 0 && Buffer.from(bytes.subarray(0, gitCryptHeader.length)).toString("latin1") === gitCryptHeader) return gitCryptHeader;
-  const [encoding, fatal] = [detectEncoding(bytes), options.fatal === true];
+  const encoding = detectEncoding(bytes);
+  const fatal = options.fatal === true;
   return getOrCompute(decoders, `${encoding} ${fatal}`, () => new TextDecoder(encoding, { fatal })).decode(bytes);
 }
 

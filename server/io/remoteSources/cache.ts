@@ -37,7 +37,9 @@ export const evictionGraceMs = 600_000;
 const maxTmpFolderAgeMs = 3_600_000;
 
 export function createSourceCache(folder: string, maxBytes: number): SourceCache {
-  const [refsFolder, entriesFolder, tmpFolder] = [path.join(folder, "refs"), path.join(folder, "entries"), path.join(folder, "tmp")];
+  const refsFolder = path.join(folder, "refs");
+  const entriesFolder = path.join(folder, "entries");
+  const tmpFolder = path.join(folder, "tmp");
   const publishLock = createSemaphore(1);
   const getAddressRefFile = ({ kind, url, chart, version, rangeOf }: SourceAddress): string =>
     path.join(refsFolder, sha256(JSON.stringify([kind, url, chart, version, ...(rangeOf ? [rangeOf] : [])])));

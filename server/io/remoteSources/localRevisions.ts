@@ -63,7 +63,8 @@ export function createLocalRevisions(options: LocalRevisionOptions): (remote: Re
 
     async function openLocally(source: Extract<RemoteSource, { kind: "git" }>, root: string): Promise<SourceLookupResult | undefined> {
       const { repositoryRoots: roots, trusted } = getWorkspaceScope();
-      const [{ tags }, ref] = [await getRefs(root), source.ref?.replace(/^refs\/tags\//, "") ?? ""];
+      const { tags } = await getRefs(root);
+      const ref = source.ref?.replace(/^refs\/tags\//, "") ?? "";
       const [tag] = source.rangeOf ? selectTagsInRange([...tags], ref, source.rangeOf) : tags.has(ref) ? [ref] : [];
       if (!trusted || (tag === undefined && !/^[\da-f]{7,64}$/.test(ref))) return undefined;
       const name = tag === undefined ? ref : `refs/tags/${tag}`;

@@ -74,7 +74,8 @@ export function createOpenFileUnitQueries(files: WorkspaceFiles, finder: UnitFin
     };
     const renderedUnits = await Promise.all(
       (units.length > maxCandidateUnits ? [] : units).map(async (unit): Promise<RenderedUnit> => {
-        const [overlayPath, renderedUnit] = [getOverlayPath(unit), await render(unit, openTexts)];
+        const overlayPath = getOverlayPath(unit);
+        const renderedUnit = await render(unit, openTexts);
         const findOtherUnits = (otherFile: string): readonly string[] =>
           otherFile === file
             ? unitsUsingFile.filter(({ id }) => id !== unit.id).map(getDisplayName)

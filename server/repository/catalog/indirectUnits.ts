@@ -114,7 +114,9 @@ export function createIndirectUnitDiscovery(
    * chart that generates another.
    */
   async function discoverUnitsByRendering(context: RenderContext): Promise<void> {
-    const [searches, texts, seenUnitIds] = [index.getScanCount(), new Map<string, string>(), new Set<string>()];
+    const searches = index.getScanCount();
+    const texts = new Map<string, string>();
+    const seenUnitIds = new Set<string>();
     const missingSourceByUnit = new Map<string, RenderProblem>();
     async function renderAndRecordTexts(unit: ApplyUnit, trace?: "objects"): Promise<RenderedUnit> {
       const renderedUnit = await render(unit, { ...context, trace: trace ?? (unit.isBootstrap ? "fields" : "objects") });

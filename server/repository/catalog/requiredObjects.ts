@@ -53,10 +53,8 @@ export function listRequiredObjects(
 
   return (deployer?.listRequiredObjects?.(controller) ?? []).flatMap(({ key, listKeys, index: position }) => {
     if (isBuiltByAncestor(key)) return [];
-    const [manifests, generators] = [
-      index.findFilesWithObject(key.kind, key.name),
-      index.findFilesWithObject(generatedSourceKind, key.name),
-    ];
+    const manifests = index.findFilesWithObject(key.kind, key.name);
+    const generators = index.findFilesWithObject(generatedSourceKind, key.name);
     if (manifests.some((file) => isAppliedToSameCluster(file, false))) return [];
     if (generators.some((file) => isAppliedToSameCluster(file, !kustomizationNames.includes(path.basename(file))))) return [];
     const [candidate] = [...manifests, ...generators].filter((file) => !ancestors.some(({ rendering }) => rendering.files.has(file)));

@@ -48,7 +48,8 @@ export interface UnitFinder extends Pick<UnitCatalog, "findUnitsUsing" | "findAl
 type DiscoveredRelease = ReleaseRequest & { readonly values: readonly never[] };
 
 /** Limits on the number and nesting of units, which multiply when deployer objects apply each other. */
-const [maxUnitsPerDeclaration, maxUnitNestingDepth] = [5_000, 8];
+const maxUnitsPerDeclaration = 5_000;
+const maxUnitNestingDepth = 8;
 const nestingTooDeep = {
   cause: "too-large" as const,
   reason: "the objects that apply it are nested too deeply",

@@ -56,7 +56,8 @@ export function createUnitRenderer(
   defaults: RenderContext & { readonly env?: NodeJS.ProcessEnv },
   getChartTargets: () => ChartClusterLookup | undefined,
 ): UnitCatalog["render"] {
-  const [kustomizeRenderer, helmRenderer] = [createKustomizeRenderer(), createChartRenderer()];
+  const kustomizeRenderer = createKustomizeRenderer();
+  const helmRenderer = createChartRenderer();
   const reader = createDeployerObjectReader();
   const openRevisions = createLocalRevisions({
     env: defaults.env ?? process.env,

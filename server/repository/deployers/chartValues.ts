@@ -7,7 +7,8 @@ import type { Rendering } from "../render/model.ts";
 import type { UnitWorkspace } from "./discovery.ts";
 import { findMatchingStringPaths, markUnknownStrings } from "./uncertainty.ts";
 
-const [encryptedValuesLabel, substitutedValuesLabel] = ["values encrypted with SOPS", "values that are substituted in the cluster"];
+const encryptedValuesLabel = "values encrypted with SOPS";
+const substitutedValuesLabel = "values that are substituted in the cluster";
 const hasVariable = (text: string): boolean => text.includes("${");
 
 /** Returns the inline values, followed by "unknown" overrides for those that are encrypted or hold an unknown variable. */

@@ -112,7 +112,8 @@ export function findAppliedRevisions({ controller, liveController }: DeployerCon
 
 /** Returns the key for reading a controller object from the cluster; undefined if its namespace is unknown. */
 export function getControllerKey({ value, name, namespace }: DeployerObject): ObjectKey | undefined {
-  const [apiVersion, kind] = [stringAt(value, "apiVersion"), stringAt(value, "kind")];
+  const apiVersion = stringAt(value, "apiVersion");
+  const kind = stringAt(value, "kind");
   return apiVersion === undefined || kind === undefined || namespace === undefined ? undefined : { apiVersion, kind, namespace, name };
 }
 

@@ -27,7 +27,8 @@ export function matchesArgoGlob(glob: string, text: string, stopsAtSlashes = fal
   if (findGlobLimitError(glob) !== undefined) return undefined;
   const escapeText = (literal: string): string => literal.replace(/[!-/:-@[-^`{-~]/g, "\\$&");
   const anyCharacter = stopsAtSlashes ? "[^/]" : ".";
-  let [pattern, depth] = ["", 0];
+  let pattern = "";
+  let depth = 0;
   for (const [token, negation, members] of glob.matchAll(/\[(!?)([^\]]{1,200})\]|\*\*|\\?./g)) {
     const isRange = members?.[1] === "-";
     if (token === "[" || (isRange && (members.length !== 3 || members.charAt(0) > members.charAt(2)))) return false;

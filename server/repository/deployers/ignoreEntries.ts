@@ -94,7 +94,8 @@ export function findCorrection(list: IgnoreList, entry: Value, request: ApplyReq
   const identity = identifyObject(request);
   const read = (key: string): string => stringAt(entry, ...list.targetKeys, key) ?? "";
   const keys = listMismatches(list, entry, request);
-  const [kind, writtenKind] = [identity.kind.toLowerCase(), read("kind").toLowerCase()];
+  const kind = identity.kind.toLowerCase();
+  const writtenKind = read("kind").toLowerCase();
   const isKindMeant = !keys.includes("kind") || writtenKind === kind || writtenKind === `${kind}s`;
   const isKindNamed = writtenKind !== "" && !writtenKind.includes("*");
   // A core kind and a custom kind may share their name, as Service does.

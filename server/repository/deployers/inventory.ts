@@ -30,7 +30,8 @@ export function diffInventory(
   sourceKind: "chart" | "folder" | "assumed folder",
 ): InventoryDiff {
   const getId = sourceKind === "chart" ? getGroupKindAndName : getIdentityWithoutHash;
-  const [appliedIndex, renderedIndex] = [indexObjectKeys(appliedKeys, getId), indexObjectKeys(renderedKeys, getId)];
+  const appliedIndex = indexObjectKeys(appliedKeys, getId);
+  const renderedIndex = indexObjectKeys(renderedKeys, getId);
   const addedKeys = renderedKeys.filter((candidate) => !appliedIndex.has(candidate));
   if (
     sourceKind === "assumed folder" &&

@@ -41,7 +41,8 @@ export function nameUnit({ kind = "release" }: Deployer, name: string): string {
 
 /** Names the other unit, such as "Application shop"; undefined if no other unit tracks the object. */
 export function findOtherTrackingUnit(config: DeployerConfig, live: LiveObject): CompetingUnit | undefined {
-  const [unitDeployer, unitIdentity] = [findDeployer(config), config.controller ?? config.release];
+  const unitDeployer = findDeployer(config);
+  const unitIdentity = config.controller ?? config.release;
   if (unitDeployer === undefined || unitIdentity === undefined) return undefined;
   // Flux's helm-controller and the helm command may act on one and the same release.
   const trackingRelease = helmCliDeployer.findTrackingOwner(live.object, {});

@@ -74,7 +74,8 @@ export function resolvePrunedObjects(
   objects: readonly Value[],
   { successor, hook }: Replacement = {},
 ): readonly PrunedObject[] {
-  const [deployer, uninstall] = [findDeployer(config), config.decision?.uninstall];
+  const deployer = findDeployer(config);
+  const uninstall = config.decision?.uninstall;
   if (deployer === undefined) return [];
   const predictPruning = (liveObject: Value): PrunePolicy => {
     const policy = deployer.getPrunePolicy(config, liveObject);

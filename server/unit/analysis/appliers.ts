@@ -129,7 +129,8 @@ export function createApplierResolver(sources: SessionSources, placements: Place
   }
 
   function findDeployer(file: OpenFile, answer: LiveLookupResult): DeployerObject | undefined {
-    const [deployers, { target }] = [placements.listPossibleDeployers(file), file];
+    const deployers = placements.listPossibleDeployers(file);
+    const { target } = file;
     const object = "live" in answer ? answer.live.object : undefined;
     const isInCluster = (deployer: DeployerObject): boolean => readLiveController(live, target, deployer) !== undefined;
     const trackingDeployer = findTrackingController(deployers, object);

@@ -24,7 +24,8 @@ export interface CascadedRemovals {
 }
 
 /** Limits on following a cascade, since every object in it is read from the cluster. */
-const [maxObjects, maxRounds] = [5_000, 10];
+const maxObjects = 5_000;
+const maxRounds = 10;
 
 /** Finds the objects that `removals` delete by cascade. `renderedKeys` are the unit's current objects, which it adopts before it prunes. */
 export function findCascadedRemovals(

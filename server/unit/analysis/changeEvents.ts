@@ -27,7 +27,9 @@ export function createChangeEvents(sources: SessionSources, analysis: FileAnalyz
   const changedUris = new Set<string>();
   const delayTimersByUri = new Map<string, ReturnType<typeof setTimeout>>();
   let batchTimer: ReturnType<typeof setTimeout> | undefined;
-  let [isEmitting, isOutdated, isDisposed] = [false, false, false];
+  let isEmitting = false;
+  let isOutdated = false;
+  let isDisposed = false;
 
   async function emitChanges(): Promise<void> {
     isEmitting = true;

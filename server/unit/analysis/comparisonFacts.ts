@@ -28,7 +28,8 @@ export function collectComparisonFacts(snapshot: Snapshot, action: PlanAction): 
   const hasRejectedValues = (snapshot.renderFacts?.rejections ?? []).length > 0;
   const error = findComparisonError(snapshot);
   const differences = action === "fail" ? [] : listRemainingDifferences(snapshot);
-  const [group, definedKind] = [stringAt(object.value, "spec", "group"), stringAt(object.value, "spec", "names", "kind")];
+  const group = stringAt(object.value, "spec", "group");
+  const definedKind = stringAt(object.value, "spec", "names", "kind");
   return {
     state: isUnsendable || isUnnamed || hasRejectedValues ? "differs" : error !== undefined ? "fails" : chooseState(snapshot, action),
     ...(error && { error }),

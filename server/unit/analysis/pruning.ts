@@ -122,7 +122,8 @@ export function createPruneAnalyzer(sources: SessionSources, placements: Placeme
     const diff = graph.derived<InventoryDiff>(() => {
       // Helm puts an object without a namespace into the release's, which may differ from that of the uninstalled release.
       const withNamespace = (key: RenderedObjectKey): RenderedObjectKey => ({ ...key, namespace: key.namespace ?? subject.newNamespace });
-      const [{ appliedObjectKeys }, objects] = [inventory.get(), renderedKeys.get()?.map(withNamespace)];
+      const { appliedObjectKeys } = inventory.get();
+      const objects = renderedKeys.get()?.map(withNamespace);
       if (appliedObjectKeys.length === 0) return { missing: [] };
       if (objects === undefined) return { missing: [], incompleteReason: "not all of the unit's objects are known" };
       // Skip the kinds that were rendered incompletely: the plan already reports them as not checked.

@@ -189,7 +189,8 @@ export function createBuilds(sources: SnapshotDependencies, onBuildUpdated: (fil
     };
     for (const file of openSources) {
       const { path = "" } = file;
-      const [previousUnits, lookup] = [listRenderedUnits(file), lookupsByPath.get(path)];
+      const previousUnits = listRenderedUnits(file);
+      const lookup = lookupsByPath.get(path);
       const units = [
         ...(lookup === undefined ? [] : keepWhileTyping(previousUnits.filter(isOwnUnit), toOwnUnits(lookup, path, openBuild))),
         ...keepWhileTyping(

@@ -28,7 +28,8 @@ export interface UnitEvidence {
 export type Rivalry = "apart" | "contradicted" | "confirmed" | "tied";
 
 export function compareWithRival(unit: UnitEvidence, rival: UnitEvidence): Rivalry {
-  const [ownObjects, rivalObjects] = [indexLiveObjects(unit), indexLiveObjects(rival)];
+  const ownObjects = indexLiveObjects(unit);
+  const rivalObjects = indexLiveObjects(rival);
   const pairs = [...ownObjects].flatMap(([id, own]) => {
     const other = rivalObjects.get(id);
     return other === undefined ? [] : { own, other };
@@ -43,7 +44,8 @@ export function compareWithRival(unit: UnitEvidence, rival: UnitEvidence): Rival
   }
   const hasField = (test: (own: boolean | undefined, other: boolean | undefined) => boolean): boolean =>
     pairs.some(({ own, other }) => {
-      const [ownFields, rivalFields] = [compareFields(own), compareFields(other)];
+      const ownFields = compareFields(own);
+      const rivalFields = compareFields(other);
       return [...ownFields.keys(), ...rivalFields.keys()].some((field) => test(ownFields.get(field), rivalFields.get(field)));
     });
   if (hasField((own, other) => own === true && other !== true)) return "confirmed";

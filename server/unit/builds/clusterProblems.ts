@@ -62,7 +62,8 @@ function judgeRequiredObject(
   { unit, file, deployer: controller }: UnitBuild,
   { live }: SnapshotDependencies,
 ): RenderProblem | string | undefined {
-  const [answer, name] = [live.answer(file.target, key), formatObjectKey(key)];
+  const answer = live.answer(file.target, key);
+  const name = formatObjectKey(key);
   const { liveController } = readDeployerConfig(live, file, controller);
   const createGap = (message: string, nextStep: string): RenderProblem => ({ code: "helm", message, nextStep, kinds: [], ...location });
   const advice = "Create it, correct the name, or set optional: true";

@@ -76,7 +76,8 @@ function isSameBuild(before: UnitBuild | undefined, after: UnitBuild | undefined
     [name, folders, chosen, omittedObjectCount],
     [unopenedProjectConfigPath, rendering.hasPendingEdits, rendering.leftOut, rendering.staleSources, rendering.requiredObjects],
   ];
-  const [oldFiles, newFiles] = [before.rendering.files, after.rendering.files];
+  const oldFiles = before.rendering.files;
+  const newFiles = after.rendering.files;
   return (
     before.file === after.file &&
     isSameJson(describe(before), describe(after)) &&

@@ -41,7 +41,8 @@ export function buildOverriddenValueHover(
     if (origin?.isDeclaration || stringAt(value, "kind") !== sourceObject.kind) return false;
     return origin !== undefined && origin.file === file.path && rangesTouch(origin.value, objectRange);
   });
-  const [object, renderedDocument] = [build.rendering.objects[index], build.file.parts[index]];
+  const object = build.rendering.objects[index];
+  const renderedDocument = build.file.parts[index];
   const snapshot = renderedDocument && analysis.getSnapshots(build.file, renderedDocument)[0];
   const type = snapshot?.kind.type;
   const path = type && fieldPathAtOffset(sourceObject, offsetInDocument, type)?.path;

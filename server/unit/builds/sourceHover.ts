@@ -49,7 +49,8 @@ export function findRenderedFieldAt(
   if (innermostField === undefined && build.release !== undefined) return undefined;
   // Patch lines that only identify the target, such as its name, map to the object rather than to a field.
   const index = innermostField?.index ?? listRenderedObjectIndexes(build, file, findDocumentAt(file, offset))[0] ?? -1;
-  const [part, renderedObject] = [build.file.parts[index], build.rendering.objects[index]];
+  const part = build.file.parts[index];
+  const renderedObject = build.rendering.objects[index];
   const object = part && analysis.listObjects(build.file, part)[0];
   const snapshot = part && analysis.getSnapshots(build.file, part)[0];
   if (part === undefined || renderedObject === undefined || object === undefined || snapshot === undefined) return undefined;

@@ -110,7 +110,8 @@ export function mapFindingToSource(
   const valuesError = finding.code === invalidValues.code ? build.rendering.errors?.[finding.ordinal] : undefined;
   if (valuesError !== undefined)
     return { ...rewordFinding(finding, { unitName: build.name }), file: valuesError.file, range: valuesError.range, related: [] };
-  const [document, object] = [build.file.parts[finding.document], build.rendering.objects[finding.document]];
+  const document = build.file.parts[finding.document];
+  const object = build.rendering.objects[finding.document];
   const snapshot = document && analysis.getSnapshots(build.file, document)[finding.item];
   const type = snapshot?.kind.type;
   const source = object && type && findNearestSource(object, finding.causePath ?? finding.path, type);

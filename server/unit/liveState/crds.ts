@@ -42,7 +42,8 @@ export function createCrdLookup({ graph, files, options: { commit } }: SessionEn
   /** Lookup results by apiVersion and kind, including misses. */
   const resultsByKindId = graph.createInputTable<{ readonly kind: CustomKind | undefined }>((before, after) => before.kind === after.kind);
   const lookupsByKindId = new Map<string, Promise<void>>();
-  const [namespacesDependency, variablesDependency] = [graph.createExternalInput(), graph.createExternalInput()];
+  const namespacesDependency = graph.createExternalInput();
+  const variablesDependency = graph.createExternalInput();
   const isScanned = graph.input(false);
   const crdScanner = createDiskScanner(async (changedFiles) => {
     if (!(await files.refreshCustomKinds(changedFiles))) return;

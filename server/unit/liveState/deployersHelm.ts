@@ -14,7 +14,8 @@ type FindDeployersHelm = (
 ) => Promise<DeployersHelm | undefined>;
 
 /** Reads are cached for `maxAgeMs`, since each keystroke renders again and all Applications read the same objects. */
-const [maxAgeMs, timeoutMs] = [300_000, 10_000];
+const maxAgeMs = 300_000;
+const timeoutMs = 10_000;
 
 export function createDeployersHelmFinder(files: Pick<WorkspaceFiles, "findSavedLiveObject">): FindDeployersHelm {
   const reads = new LRUCache<string, Promise<Value | undefined>>({ max: 256, ttl: maxAgeMs, ttlResolution: 0 });

@@ -35,7 +35,8 @@ export function createSessionEnvironment(options: SessionOptions): SessionEnviro
   const graph = createGraph();
   const time = graph.input(now(), (before, after) => Math.abs(after - before) < clockResolutionMs);
   const config = graph.input<SessionConfig>({ settings, folders, trusted, contexts });
-  const [getSessionConfig, clock] = [() => config.get(), () => time.get()];
+  const getSessionConfig = () => config.get();
+  const clock = () => time.get();
   const targets = createTargetResolver(graph, getSessionConfig, clock, flags);
   return {
     files,

@@ -22,7 +22,9 @@ export interface LiveObjectListCache {
   getCachedAndRefresh(target: ClusterTarget, resource: ListableCustomResource): Promise<readonly Value[]>;
 }
 
-const [maxAgeMs, timeoutMs, maxCachedLists] = [5 * 60_000, 30_000, 8];
+const maxAgeMs = 5 * 60_000;
+const timeoutMs = 30_000;
+const maxCachedLists = 8;
 
 export function createLiveObjectListCache({ clusters, now }: SessionEnvironment, onChange: () => void): LiveObjectListCache {
   const listCache = new LRUCache<string, { readonly objects: readonly Value[]; readonly readAt: number }>({ max: maxCachedLists });

@@ -8,7 +8,8 @@ export type ReleaseHistory = Pick<Snapshot, "failedRevision" | "releaseHistory">
 /** `revisions` are in ascending order, or undefined if they were not listed. */
 export function summarizeRevisions(revisions: readonly ReleaseRevision[] | undefined): ReleaseHistory {
   if (revisions === undefined) return {};
-  const [latest, deployed] = [revisions.at(-1), revisions.findLast(({ status }) => status === "deployed")];
+  const latest = revisions.at(-1);
+  const deployed = revisions.findLast(({ status }) => status === "deployed");
   if (latest === undefined || latest.status === "uninstalled") return { releaseHistory: "none" };
   // The history is flawless only if it starts at revision 1: Helm drops old revisions, which may have failed.
   const isFlawless = revisions.every(

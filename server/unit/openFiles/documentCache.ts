@@ -67,7 +67,8 @@ const maxParsedDocuments = 32;
  * The bounds on a document's cache weight, in characters. In the editor every document has the maximum weight; in a batch run it weighs its
  * length, within these bounds.
  */
-const [maxDocumentCacheWeight, minBatchCacheWeight] = [16 * 1024, 512];
+const maxDocumentCacheWeight = 16 * 1024;
+const minBatchCacheWeight = 512;
 /** The number of small documents that stay parsed in a batch run. */
 export const maxBatchDocuments: number = (maxParsedDocuments * maxDocumentCacheWeight) / minBatchCacheWeight;
 /** Documents longer than this are parsed only when typing pauses. */

@@ -60,7 +60,8 @@ export function createTargetResolver(
 
   /** Returns the origin of the kubeconfig or context if the user did not choose it. */
   function findClusterChoiceOrigin(path: string | undefined, context: string | undefined, rules: ResolvedProjectConfig | undefined) {
-    const [settings, { folders }] = [getSettings(path), getSessionConfig()];
+    const settings = getSettings(path);
+    const { folders } = getSessionConfig();
     const chosenSetting = settings["cluster.chosenByWorkspace"];
     const origin = findFolder(path)?.path ?? folders.map((folder) => folder.path).join(", ");
     if (chosenSetting === "kubeconfig") return { chosenBy: { origin, of: chosenSetting } };

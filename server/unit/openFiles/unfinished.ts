@@ -47,7 +47,8 @@ export function updateLastValidParse(
   const previousParse = previousDocument.lastValidParse;
   if (previousParse == null) return { yamlDocument: previousDocument, unfinishedRange: edit, unfinishedEndInParse: edit.oldEnd };
   const lengthChange = edit.end - edit.oldEnd;
-  const [isAbove, isBelow] = [edit.oldEnd < previousParse.unfinishedRange.start, edit.start > previousParse.unfinishedRange.end];
+  const isAbove = edit.oldEnd < previousParse.unfinishedRange.start;
+  const isBelow = edit.start > previousParse.unfinishedRange.end;
   if (isAbove || isBelow) {
     const { text } = previousParse.yamlDocument;
     const insertedText = currentDocument.text.slice(edit.start, edit.end);

@@ -60,7 +60,8 @@ function foldLoss(
   plan: Plan,
   output: Output,
 ): ObjectFinding<PlanFinding> {
-  const [otherLosses, deletions] = [others.filter(losesData), others.filter((other) => !losesData(other))];
+  const otherLosses = others.filter(losesData);
+  const deletions = others.filter((other) => !losesData(other));
   const lostObjects = listLostObjects(plans, [first, ...otherLosses]);
   const namedObjects = new Set(listLostObjects(plans, [first]).map(formatObjectKey));
   const furtherNames = lostObjects.map(formatObjectKey).filter((name) => !namedObjects.has(name));

@@ -22,7 +22,8 @@ export function selectUncountedFiles(files: readonly ChangedFile[] = []): readon
 export function describeOpenChanges(plans: readonly Plan[], files: readonly ChangedFile[] = []): string {
   const unapplied = plans.flatMap((plan) => plan.unapplied ?? []);
   const removedCount = unapplied.filter(({ change }) => change === "removed").length;
-  const [editCount, fileCount] = [unapplied.length - removedCount, selectUncountedFiles(files).length];
+  const editCount = unapplied.length - removedCount;
+  const fileCount = selectUncountedFiles(files).length;
   const acceptedCount = files.filter(({ status }) => status === "outOfScope").length;
   return [
     removedCount > 0 ? `${removedCount} removed from the files` : [],

@@ -71,7 +71,8 @@ export function planFile(
     const cachedObjects = isOutline ? recallOutline(context, yamlDocument, analyzedDocuments[document]) : undefined;
     for (const object of cachedObjects ?? []) objects.push(object);
     if (cachedObjects !== undefined) return [];
-    const [locatedObjects, firstIndex] = [analysis.listObjects(file, yamlDocument), objects.length];
+    const locatedObjects = analysis.listObjects(file, yamlDocument);
+    const firstIndex = objects.length;
     const allFindings = locateDocumentFindings(analyzedDocuments[document], yamlDocument, document);
     // Data loss is part of the verdict, so keep those findings even in an outline, which drops all others.
     const findings = isOutline ? allFindings.filter(losesData) : allFindings;

@@ -55,7 +55,8 @@ function collectRedactionRanges(node: YamlNode, value: Value, maskedValue: Value
     const lastEntryByKey = new Map(node.entries.map((entry) => [entry.name, entry]));
     for (const entry of node.entries) {
       const { key, name = "", value: child } = entry;
-      const [originalChild, maskedChild] = [value.get(name), maskedValue.get(name)];
+      const originalChild = value.get(name);
+      const maskedChild = maskedValue.get(name);
       // Include the key's colon.
       if (key !== undefined && maskedChild !== undefined) ranges.shownRanges.push({ start: key.start, end: key.end + 1 });
       if (originalChild !== undefined && maskedChild !== undefined && lastEntryByKey.get(name) === entry)

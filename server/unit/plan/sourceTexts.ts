@@ -7,7 +7,8 @@ import { redactForCodeFrames } from "./redactValues.ts";
 
 export function createSourceTexts(texts: ReadonlyMap<string, string>, objects: readonly PlannedObject[]): SourceTexts {
   const listFileFindings = (file: string) => objects.flatMap(({ findings }) => findings.filter((finding) => finding.file === file));
-  const [linesByFile, redactedLinesByFile] = [new Map<string, LineIndex>(), new Map<string, LineIndex>()];
+  const linesByFile = new Map<string, LineIndex>();
+  const redactedLinesByFile = new Map<string, LineIndex>();
   const redact = (file: string): string => redactForCodeFrames(file, texts.get(file) ?? "", listFileFindings(file));
   return {
     files: [...texts.keys()],

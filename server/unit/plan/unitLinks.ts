@@ -55,7 +55,8 @@ export async function readUnitLinks(objects: readonly LinkedObject[], live: Live
 
   async function lookUp({ file }: LinkedObject, reference: LinkedReference): Promise<LinkedReference> {
     const { apiVersion, kind, namespace, name, isNew, user } = reference;
-    const [key, id] = [{ apiVersion, kind, namespace, name }, getReferentId(reference)];
+    const key = { apiVersion, kind, namespace, name };
+    const id = getReferentId(reference);
     const ownOffers = offersById.get(id);
     if (isNew && ownOffers?.some((offer) => satisfies(offer, reference)) === false) isOpen = true;
     const isCreatedHere = ownOffers?.some(({ nonCreatingPolicy }) => nonCreatingPolicy === undefined) === true;
@@ -97,8 +98,10 @@ function readObjectLinks(object: LinkedObject, objects: readonly LinkedObject[],
   if (key.kind === "Job" && !isChanged) return own;
   if (!hasLinks(key) && !(isChanged && isOperated(key))) return own;
 
-  const [written, liveObject] = [object.getLinks(isChanged), object.getLive()];
-  const [writtenOffers, liveOffers] = [written.offers.map(inNamespace), readOffers(liveObject)];
+  const written = object.getLinks(isChanged);
+  const liveObject = object.getLive();
+  const writtenOffers = written.offers.map(inNamespace);
+  const liveOffers = readOffers(liveObject);
   const isMissingFrom = (offers: readonly Offer[], former: Offer): boolean => {
     const offer = offers.find((candidate) => getReferentId(candidate) === getReferentId(former));
     const names = new Set(offer?.parts?.names ?? former.parts?.names);

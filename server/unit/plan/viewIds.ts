@@ -39,6 +39,7 @@ export function toFileLocation({ texts }: Plan, { file, range }: SourceLocation)
 }
 
 export function toLineRange(range: Range, positionAt: (offset: number) => Position): FileLocation["range"] {
-  const [start, end] = [positionAt(range.start), positionAt(range.end)];
+  const start = positionAt(range.start);
+  const end = positionAt(range.end);
   return { start: { line: start.line, character: start.column }, end: { line: end.line, character: end.column } };
 }

@@ -86,7 +86,8 @@ export function createQueryContext(options: QueriesOptions): QueryContext {
   function findBuildAt(file: OpenFile, offset: number): UnitBuild | undefined {
     const hasFindingAtCursor = (build: UnitBuild): boolean =>
       listFindingsFromFile(analysis, build, file).some(({ range }) => containsOffset(range, offset));
-    const [ownBuild, configuredBuilds] = [builds.getBuild(file), listBuilds(builds.listUnits(file), "configures")];
+    const ownBuild = builds.getBuild(file);
+    const configuredBuilds = listBuilds(builds.listUnits(file), "configures");
     const setsFieldAtCursor = (build: UnitBuild): boolean => findRenderedFieldAt(analysis, build, file, offset) !== undefined;
     // A ConfigMap or Secret generator treats its input file as one string, but a Helm release that uses the file reads each line as a
     // value.

@@ -39,7 +39,8 @@ export async function planRemovalInOpenFile(
   const { offset } = options;
   const build = offset === undefined ? context.builds.getBuild(file) : context.findBuildAt(file, offset);
   if (offset === undefined) await fetchPendingLiveObjects(context, build?.file ?? file);
-  const [scope, { text, uri, version }] = [{ context, file, build }, file];
+  const scope = { context, file, build };
+  const { text, uri, version } = file;
   const objects = offset === undefined ? undefined : [context.findObjectPositionAt(file, offset)?.object ?? []].flat();
   const lineRemoval = planLineRemovals(scope, { ...options, objects, includesTemplateLines: true });
   return toOpenFileRemoval(

@@ -52,7 +52,8 @@ export function createOpenUnitPlacer({ sources, builds, analysis }: AnalyzedFile
 
   return {
     async place(buildFile) {
-      const [question, targetId] = [questions.get(buildFile), getTargetId(buildFile.target)];
+      const question = questions.get(buildFile);
+      const targetId = getTargetId(buildFile.target);
       const placement = placements.getPlacement(buildFile);
       const isAnswered = question?.targetId === targetId;
       if (isAnswered && (placement?.runsHere !== false || question.diskState === diskState)) return question.done;

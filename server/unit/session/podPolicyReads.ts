@@ -27,7 +27,8 @@ export async function fetchPodPolicies(
   const names = new Set<string>();
   const requestedIds = getRequestedNamespaceIds(sources);
   const toNamespaceId = (name: string): string => `${getTargetId(file.target)}\n${name}`;
-  let [isBase, needsServerVersion] = [false, false];
+  let isBase = false;
+  let needsServerVersion = false;
   for (const document of file.parts)
     for (const [index, summary] of documentCache.summary(document).objects.entries()) {
       const name = findPodNamespace(sources, file, summary);

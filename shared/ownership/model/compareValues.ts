@@ -71,7 +71,8 @@ function isEquivalent(live: Value, sent: Value, type: SchemaType, valueContext: 
     return (
       live.size === sent.size &&
       [...live].every(([key, value]) => {
-        const [sentValue, childType] = [sent.get(key), getFieldType(type, key)];
+        const sentValue = sent.get(key);
+        const childType = getFieldType(type, key);
         const isBase64Field = valueContext.isBase64Field || isBase64SchemaField(type.type.named, key);
         return (
           sentValue !== undefined &&
@@ -157,7 +158,8 @@ export function findFirstDifference(
     if (isAtomic && [...live.keys()].some((key) => !sent.has(key) && resolveSchemaType(type)?.map?.fields.has(key) !== true))
       return { path, sent, live };
     for (const [key, sentValue] of sent) {
-      const [liveValue, childType] = [live.get(key), getFieldType(type, key)];
+      const liveValue = live.get(key);
+      const childType = getFieldType(type, key);
       if (sentValue === null || childType === undefined) continue;
       if (liveValue === undefined) {
         if (!isGoZeroValue(sentValue)) return { path: [...path, field(key)], sent: sentValue, live: null };
@@ -198,7 +200,8 @@ export function pairSentAndLiveItems(
   live: Value,
   type: SchemaType,
 ): readonly (ValueDifference & { readonly type: SchemaType })[] {
-  const [list, element] = [resolveSchemaType(type)?.list, getListItemType(type)];
+  const list = resolveSchemaType(type)?.list;
+  const element = getListItemType(type);
   if (!isList(sent) || !isList(live) || list === undefined || element === undefined) return [];
   if (list.relationship !== "associative") {
     return sent.flatMap((item, index) => {
@@ -210,7 +213,8 @@ export function pairSentAndLiveItems(
   }
   const liveItemsByKey = groupItemsByPathElement(live, list, type.schema);
   return [...groupItemsByPathElement(sent, list, type.schema)].flatMap(([keyText, { element: itemElement, items }]) => {
-    const [sentItem, liveItem] = [items[0], liveItemsByKey.get(keyText)?.items[0]];
+    const sentItem = items[0];
+    const liveItem = liveItemsByKey.get(keyText)?.items[0];
     return sentItem === undefined || liveItem === undefined
       ? []
       : [{ path: [...path, itemElement], sent: sentItem, live: liveItem, type: element }];
@@ -219,7 +223,8 @@ export function pairSentAndLiveItems(
 
 function areSameScalars(sent: Value, live: Value, type: SchemaType): boolean {
   if (equalValues(sent, live) || findScalarNotationDifference(live, sent, type) !== undefined) return true;
-  const [sentText, liveText] = [String(sent), String(live)];
+  const sentText = String(sent);
+  const liveText = String(live);
   if (areSameBase64(sentText, liveText)) return true;
   if (resolveSchemaType(type)?.scalar !== "untyped") return false;
   if (type.type.named === quantityTypeName) return quantityRoundsUpTo(sentText, liveText);

@@ -183,10 +183,8 @@ function listDefaultableFields(context: DefaultsContext, defaultsKey: string, ty
   if (isBuiltInKind(context.object)) {
     const crdDefaults = getOwnProperty(crdDefaultsByType, defaultsKey);
     if (crdDefaults !== undefined) return Object.keys(crdDefaults);
-    const [typeFieldNames, kindFieldNames] = [
-      listFieldsWithDefaultRule(getOwnProperty(recordedServerDefaults.types, defaultsKey) ?? noDefaultRules),
-      listFieldsWithDefaultRule(getKindSpecificDefaults(context, defaultsKey)),
-    ];
+    const typeFieldNames = listFieldsWithDefaultRule(getOwnProperty(recordedServerDefaults.types, defaultsKey) ?? noDefaultRules);
+    const kindFieldNames = listFieldsWithDefaultRule(getKindSpecificDefaults(context, defaultsKey));
     return kindFieldNames.length === 0 ? typeFieldNames : new Set([...typeFieldNames, ...kindFieldNames]);
   }
   return [...(resolveSchemaType(type)?.map?.fields.values() ?? [])]

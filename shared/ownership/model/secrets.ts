@@ -37,7 +37,8 @@ export function maskSecret(value: Value, digest: KeyedHashFunction, isSecret = f
 /** Whether any `kind` key, in any spelling, has the value Secret. kubectl uses only the last one, but masking must consider all. */
 export function mentionsSecretKind({ entries }: MapNode): boolean {
   return entries.some(({ key, value }) => {
-    const [keyNode, valueNode] = [key && resolveAlias(key), resolveAlias(value)];
+    const keyNode = key && resolveAlias(key);
+    const valueNode = resolveAlias(value);
     return keyNode?.kind === "scalar" && valueNode.kind === "scalar" && /^kind$/i.test(keyNode.text) && isSecretKind(valueNode.text);
   });
 }
@@ -222,7 +223,8 @@ export function renameStringDataToData(set: FieldSet): FieldSet {
 /** Merges a Secret's stringData into data, as the server does. Equal values have equal tokens in both. */
 export function mergeStringDataIntoData(object: Value): Value {
   if (!isMap(object) || object.get("kind") !== "Secret") return object;
-  const [data, stringDataMap] = [object.get("data"), object.get("stringData")];
+  const data = object.get("data");
+  const stringDataMap = object.get("stringData");
   if (!isMap(stringDataMap)) return object;
   return new Map(object).set("data", new Map([...(isMap(data) ? data : []), ...stringDataMap]));
 }

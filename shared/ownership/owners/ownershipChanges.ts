@@ -70,9 +70,11 @@ export function diffOwnership(
   entriesBefore: readonly ManagedFieldsEntry[],
   entriesAfter: readonly ManagedFieldsEntry[],
 ): readonly OwnerFieldDiff[] {
-  const [before, after] = [indexByIdentity(entriesBefore), indexByIdentity(entriesAfter)];
+  const before = indexByIdentity(entriesBefore);
+  const after = indexByIdentity(entriesAfter);
   return [...new Map([...before, ...after])].map(([id, { fields: _, ...who }]) => {
-    const [fieldsBefore, fieldsAfter] = [before.get(id)?.fields ?? emptySet, after.get(id)?.fields ?? emptySet];
+    const fieldsBefore = before.get(id)?.fields ?? emptySet;
+    const fieldsAfter = after.get(id)?.fields ?? emptySet;
     return { who, lost: difference(fieldsBefore, fieldsAfter), gained: difference(fieldsAfter, fieldsBefore) };
   });
 }

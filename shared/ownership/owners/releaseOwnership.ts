@@ -15,7 +15,8 @@ export interface HelmReleaseMetadataEntry {
 
 /** The label and annotations that Helm sets on an existing object of the unit's release. */
 export function listHelmReleaseMetadata({ policy, live }: Snapshot): readonly HelmReleaseMetadataEntry[] {
-  const [release, object] = [policy?.release, getUpToDateLiveObject(live)];
+  const release = policy?.release;
+  const object = getUpToDateLiveObject(live);
   if (release === undefined || object === undefined) return [];
   const assumedNamespace =
     stringAt(object, "metadata", "annotations", releaseNamespaceAnnotation) ?? stringAt(object, "metadata", "namespace");

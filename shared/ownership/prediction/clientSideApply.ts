@@ -202,7 +202,8 @@ function estimateLastSentManifest(
 ): ValueMap {
   const estimatedLastSent = new Map(found);
   for (const [key, value] of manifest) {
-    const [helmOwnedValue, liveValue] = [recorded.get(key), live.get(key)];
+    const helmOwnedValue = recorded.get(key);
+    const liveValue = live.get(key);
     if (liveValue === undefined) continue;
     if (helmOwnedValue !== undefined && equalValues(helmOwnedValue, liveValue)) estimatedLastSent.set(key, liveValue);
     else if (!isMap(value) || !isMap(liveValue)) estimatedLastSent.set(key, value);

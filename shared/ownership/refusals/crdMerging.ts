@@ -74,7 +74,8 @@ export function findMergeStrategyChanges(version: CrdVersion, liveVersion: CrdVe
   walkSchemaPairs(version, liveVersion, (schema, liveSchema, location) => {
     if (!isMap(liveSchema) || getSchemaType(schema) !== getSchemaType(liveSchema)) return false;
     const collectionKind = getSchemaType(schema) === "array" ? "list" : "map";
-    const [liveStrategy, sentStrategy] = [describeMergeStrategy(liveSchema), describeMergeStrategy(schema)];
+    const liveStrategy = describeMergeStrategy(liveSchema);
+    const sentStrategy = describeMergeStrategy(schema);
     if (liveStrategy === undefined || sentStrategy === undefined) return false;
     if (liveStrategy === sentStrategy) return !isAtomic(schema);
     const becomes = isAtomic(schema) ? "atomic" : isAtomic(liveSchema) ? "granular" : "rekeyed";

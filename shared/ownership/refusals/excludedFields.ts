@@ -55,7 +55,8 @@ function findPairsViolatingExclusion(
   const remainsFromLive = (name: string): boolean => !isSent(name) && !isUnset(mergedMap.get(name));
   const toChildPath = (name: string): FieldPath => [...path, field(name)];
   if ("oneOf" in rule) {
-    const [sentField, remainingField] = [rule.oneOf.find(isSent), rule.oneOf.find(remainsFromLive)];
+    const sentField = rule.oneOf.find(isSent);
+    const remainingField = rule.oneOf.find(remainsFromLive);
     return sentField === undefined || remainingField === undefined
       ? []
       : [{ path: toChildPath(sentField), stays: toChildPath(remainingField) }];

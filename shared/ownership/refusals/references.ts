@@ -197,7 +197,9 @@ export function listReferences(object: Value): readonly Reference[] {
     selectFields(object, row.at).flatMap(({ value, pointer }): readonly Reference[] => {
       if (row.unless !== undefined && stringAt(value, row.unless)) return [];
       const readTyped = (field: string): string | undefined => (row.isTyped && stringAt(value, field)) || undefined;
-      const [name, kind, namespace] = [readName(valueAt(value, row.name ?? "name")), readTyped("kind") ?? row.kind, readTyped("namespace")];
+      const name = readName(valueAt(value, row.name ?? "name"));
+      const kind = readTyped("kind") ?? row.kind;
+      const namespace = readTyped("namespace");
       if (name === undefined || readName(kind) === undefined || kind === undefined || readTyped("group") !== undefined) return [];
       if (readName(namespace) !== namespace || builtInTargetPattern.test(`${kind} ${name}`)) return [];
       const parts = (row.parts ?? []).flatMap((path) => selectFields(value, path, pointer));

@@ -28,7 +28,8 @@ export function shortenDifferingValues(first: Value, second: Value, maxLength = 
 
 function cutToDifference(first: string, second: string, maxLength: number, escapesAsJson: boolean): readonly [string, string] {
   const { start: firstDifferenceIndex, end } = computeSpanningEdit(first, second).range;
-  let [start, commonSuffixLength] = [firstDifferenceIndex, first.length - end];
+  let start = firstDifferenceIndex;
+  let commonSuffixLength = first.length - end;
   // Extend the differing range to word boundaries, or to line boundaries in multi-line text.
   const boundaryPattern = first.includes("\n") || second.includes("\n") ? /\n/ : /[\s/:@,;]/;
   while (start > 0 && !boundaryPattern.test(first[start - 1] ?? "")) start--;
@@ -41,7 +42,8 @@ function cutToDifference(first: string, second: string, maxLength: number, escap
   const differsOnlyInSpace = sliceDifference(first).trim().slice(0, maxLength) === sliceDifference(second).trim().slice(0, maxLength);
   const formatExcerpt = (text: string): string => {
     const excerptText = differsOnlyInSpace ? sliceDifference(text) : sliceDifference(text).trim();
-    const [leadingEllipsis, trailingEllipsis] = [start > 0 ? "…" : "", commonSuffixLength > 0 || excerptText.length > maxLength ? "…" : ""];
+    const leadingEllipsis = start > 0 ? "…" : "";
+    const trailingEllipsis = commonSuffixLength > 0 || excerptText.length > maxLength ? "…" : "";
     if (!escapesAsJson) return `${leadingEllipsis}${excerptText.slice(0, maxLength)}${trailingEllipsis}`;
     const quotedText = JSON.stringify(excerptText.slice(0, maxLength));
     return `${leadingEllipsis}${differsOnlyInSpace || leadingEllipsis + trailingEllipsis === "" ? quotedText : quotedText.slice(1, -1)}${trailingEllipsis}`;

@@ -94,7 +94,8 @@ async function play(
     },
     run: (program, args, input = "") => programs.run(program, args, { input }),
   };
-  const [oldManifest, manifest] = [printManifest(namespace, "old"), printManifest(namespace, "new")];
+  const oldManifest = printManifest(namespace, "old");
+  const manifest = printManifest(namespace, "new");
   const readLive = async (): Promise<unknown> =>
     JSON.parse((await cluster.request({ path: `/apis/apps/v1/namespaces/${namespace}/deployments/web` })).text);
   let isInstalled = false;
@@ -129,9 +130,11 @@ async function play(
   // Helm 4 goes on with the release of Helm 3, and the reverse.
   if (from.helm === undefined || to.helm === undefined) await from.letGo?.(site);
   if (timing === "later") await deploy(to, oldManifest, true);
-  const [before, findingsBefore] = [await readLive(), await check()];
+  const before = await readLive();
+  const findingsBefore = await check();
   await deploy(to, manifest, true);
-  const [after, findingsAfter] = [await readLive(), await check()];
+  const after = await readLive();
+  const findingsAfter = await check();
   const stayingFields = droppedFields.filter((path) => listLeaves(after).some(([leaf]) => isAtOrBelow(leaf, path)));
   assert.deepEqual(listFieldsSaidToStay(findingsBefore), stayingFields, `before the apply: ${printFindings(findingsBefore)}`);
   assert.deepEqual(listFieldsSaidToStay(findingsAfter), stayingFields, `after the apply: ${printFindings(findingsAfter)}`);

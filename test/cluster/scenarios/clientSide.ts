@@ -32,7 +32,8 @@ const service = (ports: string, more = ""): string => object("v1", "Service", `s
 const widget = (spec: string, metadata = ""): string => object("shop.example.org/v1", "Widget", `spec: ${spec}`, metadata);
 
 const http = "{name: http, port: 80, targetPort: 8080}";
-const [tcp, udp] = ["{name: dns-tcp, port: 53, protocol: TCP}", "{name: dns, port: 53, protocol: UDP}"];
+const tcp = "{name: dns-tcp, port: 53, protocol: TCP}";
+const udp = "{name: dns, port: 53, protocol: UDP}";
 
 const ofDeployments: readonly ClientSideScenario[] = [
   {

@@ -8,7 +8,8 @@ const service = (name: string, ports: string): string =>
 const selecting = (name: string): string =>
   `apiVersion: v1\nkind: Service\nmetadata:\n  name: ${name}\n  annotations:\n    kustomize.toolkit.fluxcd.io/ssa: Merge\nspec:\n  selector: {app: x1}\n  ports: [{port: 80}]\n`;
 
-const [one, last] = ["{name: A, value: one}", "{name: A, value: last}"];
+const one = "{name: A, value: one}";
+const last = "{name: A, value: last}";
 
 /** Fixes that remove something from a manifest or write it differently. */
 export const textFixes: readonly FixScenario[] = [

@@ -38,7 +38,8 @@ export const manifests: Readonly<Record<Base, string>> = {
   headless: `${head("v1", "Service")}spec: {type: ClusterIP, clusterIP: None, ports: [{port: 80}]}\n`,
 };
 
-const [invalid, immutable] = ["invalid-field", "immutable-field"];
+const invalid = "invalid-field";
+const immutable = "immutable-field";
 
 export const edits: Readonly<Record<Base, readonly (readonly [from: string, to: string, error?: string])[]>> = {
   deployment: [

@@ -92,7 +92,8 @@ function others(pool: Pool, field: string, value: unknown): readonly unknown[] {
 /** Whether two values are equal, or equal quantities, which a server accepts even in an immutable field. */
 export function isSame(a: unknown, b: unknown): boolean {
   if (typeof a !== "object" || typeof b !== "object" || a === null || b === null) return a === b || isSameQuantity(String(a), String(b));
-  const [left, right] = [new Map(Object.entries(a)), new Map(Object.entries(b))];
+  const left = new Map(Object.entries(a));
+  const right = new Map(Object.entries(b));
   return left.size === right.size && [...left].every(([key, value]) => right.has(key) && isSame(value, right.get(key)));
 }
 

@@ -73,7 +73,8 @@ export function createClusterRole(id: string): Manifest {
 export const definedFieldsPath = "spec.versions.0.schema.openAPIV3Schema.properties.spec.properties";
 
 export function createDefinition(id: string, kind: string): Manifest {
-  const [group, plural] = [`${id}.example.test`, `${kind.toLowerCase()}s`];
+  const group = `${id}.example.test`;
+  const plural = `${kind.toLowerCase()}s`;
   const properties = { size: { type: "integer" }, shape: { type: "string" }, note: { type: "string" } };
   const openAPIV3Schema = { type: "object", properties: { spec: { type: "object", properties } } };
   return createManifest("apiextensions.k8s.io/v1", "CustomResourceDefinition", `${plural}.${group}`, {

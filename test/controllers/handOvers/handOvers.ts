@@ -29,7 +29,8 @@ export function playHandOvers(programs: Programs, records: boolean): Promise<num
       .flatMap(([from, to]) => (["later", "at once"] as const).map((timing) => ({ from, to, timing })));
     const results = await Promise.allSettled(
       cases.map(async ({ from, to, timing }, index): Promise<RecordedHandOver> => {
-        const [fromTool, toTool] = [realTools[from] ?? deployTools[from], realTools[to] ?? deployTools[to]];
+        const fromTool = realTools[from] ?? deployTools[from];
+        const toTool = realTools[to] ?? deployTools[to];
         // One Application that changes its sync option goes on.
         const { letGo: _, ...continuingTool } = fromTool;
         const isSameApplication = from === "argoClient" && to === "argoServer";

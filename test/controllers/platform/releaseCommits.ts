@@ -3,8 +3,11 @@ import type { Step } from "../generate/draft.ts";
 import { append, deleteLive, move, patchLive, remove, replace, toSteps } from "./edits.ts";
 import { claimSpec, overlayHeader, printKustomization, printObject, printRelease, withRelease } from "./repository.ts";
 
-const [overlay, release, values] = ["apps/prod/kustomization.yaml", "apps/prod/release.yaml", "apps/prod/values.yaml"];
-const [templates, settings] = ["charts/shop/templates", "clusters/prod/settings.yaml"];
+const overlay = "apps/prod/kustomization.yaml";
+const release = "apps/prod/release.yaml";
+const values = "apps/prod/values.yaml";
+const templates = "charts/shop/templates";
+const settings = "clusters/prod/settings.yaml";
 const liveDeployment = "/apis/apps/v1/namespaces/@id-shop/deployments/shop";
 const liveRelease = "/apis/helm.toolkit.fluxcd.io/v2/namespaces/@id-shop/helmreleases/shop";
 

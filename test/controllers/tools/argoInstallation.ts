@@ -79,7 +79,8 @@ export async function installArgo(cluster: ClusterClient, programs: Programs): P
     mkdirSync(join(cluster.folder, name));
     return join(cluster.folder, name);
   };
-  const [bin, gitFolder] = [createFolder("bin"), createFolder("git")];
+  const bin = createFolder("bin");
+  const gitFolder = createFolder("git");
   symlinkSync(helm3, join(bin, "helm"));
   symlinkSync(kustomize, join(bin, "kustomize"));
   const environment = {

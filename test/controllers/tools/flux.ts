@@ -122,7 +122,8 @@ async function deliverFirstParts(flux: Flux, scenarios: readonly Scenario[]): Pr
   const [filesFirst = [], specFirst = []] = ["files", "spec"].map((part) => scenarios.filter(({ after }) => after.first === part));
   if (filesFirst.length + specFirst.length === 0) return;
   const { cluster, helm } = flux;
-  const [oldHeads, newHeads] = [toHeads(specFirst, "before"), toHeads(filesFirst, "after")];
+  const oldHeads = toHeads(specFirst, "before");
+  const newHeads = toHeads(filesFirst, "after");
   if (helm !== undefined) {
     await reconcileKustomizations(flux, toHeads(specFirst, "after"));
     await reconcileReleases(flux, helm, new Map([...oldHeads, ...newHeads]), "first");

@@ -49,7 +49,8 @@ export async function startSources(cluster: ClusterClient): Promise<Sources> {
     const digest = createHash("sha256").update(archive).digest("hex");
     const path = `/${digest}.tgz`;
     archives.set(path, archive);
-    const [now, observedGeneration] = [new Date().toISOString().replace(/\.\d+/, ""), source.metadata.generation];
+    const now = new Date().toISOString().replace(/\.\d+/, "");
+    const observedGeneration = source.metadata.generation;
     const status = {
       observedGeneration,
       artifact: { path, url: `${origin}${path}`, revision, digest: `sha256:${digest}`, size: archive.length, lastUpdateTime: now },

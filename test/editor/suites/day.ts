@@ -182,7 +182,8 @@ export const run: () => Promise<void> = suite({
   },
 
   "opening a file neither changes its advice nor doubles a squiggle, even after a discarded edit": async () => {
-    const [file, original] = ["plain/cart.yaml", readFromDisk("plain/cart.yaml")];
+    const file = "plain/cart.yaml";
+    const original = readFromDisk("plain/cart.yaml");
     await writeFile(file, original.replace("value: shop", "value: post"));
     const edited = await open(file);
     await eventually("the edit", () => edited.getText().includes("value: post") && findings(edited).length > 0);
@@ -194,7 +195,8 @@ export const run: () => Promise<void> = suite({
       assert.deepEqual([listConflicts(file).length, listConflicts("plain/policy.yaml").length], [3, 1]),
     );
     for (const name of ["plain/policy.yaml", file]) {
-      const [whileClosed, whileOpen] = [listConflicts(name), [] as (readonly string[])[]];
+      const whileClosed = listConflicts(name);
+      const whileOpen = [] as (readonly string[])[];
       const listener = vscode.languages.onDidChangeDiagnostics(({ uris }) => {
         if (uris.some(({ path }) => path.endsWith(name))) whileOpen.push(listConflicts(name));
       });

@@ -37,7 +37,8 @@ export async function runInShell(command: string, folder = ""): Promise<string> 
 
 /** Replaces the first occurrence of a text, without saving. */
 export async function replace(document: vscode.TextDocument, from: string, to: string): Promise<void> {
-  const [edit, start] = [new vscode.WorkspaceEdit(), document.offsetAt(placeOf(document, from))];
+  const edit = new vscode.WorkspaceEdit();
+  const start = document.offsetAt(placeOf(document, from));
   edit.replace(document.uri, new vscode.Range(document.positionAt(start), document.positionAt(start + from.length)), to);
   assert.ok(await vscode.workspace.applyEdit(edit));
 }

@@ -63,7 +63,8 @@ const withoutChanges: Tests = {
 const withBareKustomization: Tests = {
   "a kustomization without a kind starts the plan, and an unreachable cluster hides no loss": async () => {
     const document = await open(kustomization);
-    const [edit, start] = [new vscode.WorkspaceEdit(), placeOf(document, entry)];
+    const edit = new vscode.WorkspaceEdit();
+    const start = placeOf(document, entry);
     edit.delete(document.uri, new vscode.Range(start, start.translate(1)));
     await vscode.workspace.applyEdit(edit);
     await showsLoss();

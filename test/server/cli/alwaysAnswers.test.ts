@@ -41,7 +41,8 @@ test("the hover of an export shows the live object's owners", async () => {
 
 test("a dump is a read-only view only while there is no live object to compare it with", async () => {
   const dump = read("export/live.yaml");
-  const [alone, compared] = [startSession(), startSession({ "live/api.yaml": dump })];
+  const alone = startSession();
+  const compared = startSession({ "live/api.yaml": dump });
   for (const { open } of [alone, compared]) open("api.yaml", dump);
   expect(await alone.session.getDiagnostics("api.yaml")).toEqual([]);
   expect(await alone.session.getStatus("api.yaml")).toMatchObject({ text: "live object" });

@@ -20,7 +20,8 @@ import {
 import { cli } from "../../support/cli.ts";
 import { repositoryWith } from "../../support/repository.ts";
 
-const [a, editedA] = [config("a"), config("a", "debug")];
+const a = config("a");
+const editedA = config("a", "debug");
 const syncs = "syncs changed";
 const heldByWindow = "stays-out-of-sync sync-window";
 

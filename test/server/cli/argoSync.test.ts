@@ -24,7 +24,10 @@ import {
 } from "../../support/argoCommit.ts";
 import { startSession } from "../../support/session.ts";
 
-const [a, b, editedA, editedB] = [config("a"), config("b"), config("a", "debug"), config("b", "debug")];
+const a = config("a");
+const b = config("b");
+const editedA = config("a", "debug");
+const editedB = config("b", "debug");
 const ignoresA = { ignoreDifferences: [{ kind: "ConfigMap", name: "a", jsonPointers: ["/data/level"] }] };
 const withOptions = (...syncOptions: readonly string[]): Json => ({ syncPolicy: { automated: { prune: true }, syncOptions } });
 const withOwner = (object: Manifest) => ({
@@ -33,9 +36,13 @@ const withOwner = (object: Manifest) => ({
 });
 const untrackedA = JSON.parse(JSON.stringify(toLive(a)).replace("kubectl-client-side-apply", "argocd-controller"));
 const inWave = (wave: number): Json => ({ "sync-wave": String(wave) });
-const [syncs, noSync, failsApply] = ["syncs changed", "no-sync unchanged", "blocked apply-error"];
-const [deletion, keeping] = ["warning removes-object", "information removes-object"];
-const [waits, invalid] = ["information deferred-apply", "error invalid-field"];
+const syncs = "syncs changed";
+const noSync = "no-sync unchanged";
+const failsApply = "blocked apply-error";
+const deletion = "warning removes-object";
+const keeping = "information removes-object";
+const waits = "information deferred-apply";
+const invalid = "error invalid-field";
 
 test.each<[string, Commit, readonly string[]]>([
   ["nothing changes", { before: [a, hook(), config("b", "info", { "sync-options": "Force=true,Replace=true" })] }, [noSync]],
@@ -247,7 +254,8 @@ test.each([
   ["ServerSideApply=true", ["blocked comparison-error", "update widgets.example.com later", "update w later", "error apply-fails", waits]],
   ["ServerSideApply=false", ["may-stay-out-of-sync changed", "update widgets.example.com", "update w"]],
 ])("a field is added to a CRD and to its object at once, with %s", async (option, expected) => {
-  const [before, after] = [createWidgetObjects({ shape: "round" }), createWidgetObjects({ shape: "round", colour: "red" })];
+  const before = createWidgetObjects({ shape: "round" });
+  const after = createWidgetObjects({ shape: "round", colour: "red" });
   expect(
     (await check({ before, after, spec: withOptions(option), project: { clusterResourceWhitelist: [{ group: "*", kind: "*" }] } })).filter(
       (line) => !/^information (?!deferred)/.test(line),
@@ -514,7 +522,8 @@ test.each<[Commit, string, readonly string[]]>([
   const { session, open } = startSession(tree, { cluster });
   open("app/all.yaml", tree["app/all.yaml"] ?? "");
   await session.waitForLiveReads("app/all.yaml");
-  const [status, findings] = [await session.getStatus("app/all.yaml"), await session.getDiagnostics("app/all.yaml")];
+  const status = await session.getStatus("app/all.yaml");
+  const findings = await session.getDiagnostics("app/all.yaml");
   session.dispose();
   expect(status?.tooltip).toContain(verdict);
   expect(status?.icon === "unchanged").toBe(verdict.startsWith("No sync") && codes.length === 0);

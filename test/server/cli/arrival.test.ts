@@ -72,7 +72,8 @@ test("a rule for a field manager stops an edit of another item of its list", asy
 
 test("no ignore rule is advised or offered while it would stop an edit", async () => {
   const tree = readTree("ignore-rule-matches-nothing");
-  const [application, manifest] = ["argo/api.yaml", "apps/api/deployment.yaml"];
+  const application = "argo/api.yaml";
+  const manifest = "apps/api/deployment.yaml";
   const unedited = { ...tree, [application]: tree[application]?.replace(/ {2}ignoreDifferences:.*/s, "") ?? "" };
   const edited = { ...unedited, [manifest]: tree[manifest]?.replace("replicas: 2", "replicas: 3") ?? "" };
   const describeAdvice = async (files: Tree): Promise<string> => {
@@ -133,7 +134,8 @@ describe("an ignore rule that matches nothing", () => {
 describe("a file that no unit reads", () => {
   const tree = readTree("undeployed-file");
   const inShop = (manifest: Manifest): Manifest => ({ ...manifest, metadata: { ...manifest.metadata, namespace: "shop" } });
-  const [costs, older] = [inShop(config("costs")), inShop(config("older"))];
+  const costs = inShop(config("costs"));
+  const older = inShop(config("older"));
   const { cluster } = setUp({ before: [], otherLiveObjects: [toLive(older)] });
   const inTeamFolder = {
     "apps/web.yaml": tree["apps/web.yaml"]?.replace("path: web", "path: team/web") ?? "",
@@ -176,7 +178,8 @@ describe("a file that no unit reads", () => {
 });
 
 describe("an object that is not pruned", () => {
-  const [oldConfig, newConfig] = ["conf-h29d89cmmt", "conf-6gtghh96k8"];
+  const oldConfig = "conf-h29d89cmmt";
+  const newConfig = "conf-6gtghh96k8";
   const spec = { syncPolicy: { automated: {} } };
 
   test("is named with the cure, even if only its hash has changed", async () => {

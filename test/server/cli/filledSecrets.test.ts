@@ -19,7 +19,8 @@ import { folderWith } from "../../support/folder.ts";
 const generated = "bWFkZS11cA==";
 const secret = (body: Json = {}, options: Json = {}): Manifest =>
   createManifest("v1", "Secret", "keys", { type: "Opaque", ...body }, options);
-const [blank, placeholder] = [{ data: { "signing.key": "" } }, { stringData: { "signing.key": "changeme" } }];
+const blank = { data: { "signing.key": "" } };
+const placeholder = { stringData: { "signing.key": "changeme" } };
 
 function fill(live: Manifest, manager = "portal-server"): Manifest {
   const fieldsV1 = { "f:data": { "f:signing.key": {} } };

@@ -2,7 +2,8 @@
 import { describe, expect, test } from "vitest";
 import { checkFleet, type Edits } from "../../support/fleet.ts";
 
-const [claimFile, deploymentFile] = ["apps/base/web/pvc.yaml", "apps/base/web/deployment.yaml"];
+const claimFile = "apps/base/web/pvc.yaml";
+const deploymentFile = "apps/base/web/deployment.yaml";
 const withoutForce: Edits = { "clusters/prod/apps.yaml": [/ {2}force: true\n/, ""] };
 
 describe("force", () => {

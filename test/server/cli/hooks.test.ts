@@ -5,7 +5,8 @@ import { cli } from "../../support/cli.ts";
 import { createFakeCluster } from "../../support/cluster.ts";
 import { folderWith } from "../../support/folder.ts";
 
-const [helmHook, argoHook] = ["helm.sh/hook", "argocd.argoproj.io/hook"];
+const helmHook = "helm.sh/hook";
+const argoHook = "argocd.argoproj.io/hook";
 const source = { from: "cluster", context: "test", namespace: "shop", namespaceAssumed: false } as const;
 
 const configMap = (annotation: string, value: string, metadata = ""): string =>

@@ -44,7 +44,8 @@ test.each([
 
 describe.each(["text", "json", "markdown", "github", "gitlab", "sarif"])("-o %s", (format) => {
   test("prints no Secret value, and lists what was not checked", async () => {
-    const [before, after] = [btoa("planted-before"), btoa("planted-after")];
+    const before = btoa("planted-before");
+    const after = btoa("planted-after");
     const files = {
       "deploy/a.yaml": manifest("a", after, "Secret"),
       "deploy/b.yaml": manifest("b", "x"),

@@ -159,7 +159,8 @@ spec:
   chart: {spec: {chart: ./chart, sourceRef: {kind: GitRepository, name: flux-system, namespace: flux-system}}}
 ${more}`,
   });
-  const [line, error] = ["--helm chart --release web -n shop", "chart/templates/web.yaml:5 error release-blocked"];
+  const line = "--helm chart --release web -n shop";
+  const error = "chart/templates/web.yaml:5 error release-blocked";
 
   test("fails the release", async () => {
     expect(await check(files, line, serving("v1"), helm)).toMatchObject({ code: 1, findings: [error], gaps: [] });
@@ -314,7 +315,8 @@ describe("a claim that grows", () => {
     /"(?:f:)?storageClassName":(?:"fixed"|\{\}),|,"(?:f:)?storageClassName":(?:"fixed"|\{\})/g,
     "",
   );
-  const [error, note] = [`${claim}:10 error claim-cannot-grow`, `${claim}:10 information claim-cannot-grow`];
+  const error = `${claim}:10 error claim-cannot-grow`;
+  const note = `${claim}:10 information claim-cannot-grow`;
 
   test("fails if its class cannot expand", async () => {
     expect(await check(files, `${fluxLine} --live live.yaml`)).toMatchObject({ code: 1, findings: [error] });

@@ -6,7 +6,8 @@ import { folderWith } from "../../support/folder.ts";
 
 const list = (...elements: readonly string[]): string => `{list: {elements: [${elements.join(", ")}]}}`;
 const folders = "{git: {directories: [{path: 'apps/*'}]}}";
-const [go, strictGo] = ["goTemplate: true", "goTemplate: true\n  goTemplateOptions: [missingkey=error]"];
+const go = "goTemplate: true";
+const strictGo = "goTemplate: true\n  goTemplateOptions: [missingkey=error]";
 
 /** Returns the text at which each error is reported. */
 async function listErrors(options: string, generator: string, name: string): Promise<readonly string[]> {

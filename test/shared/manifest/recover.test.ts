@@ -50,7 +50,8 @@ const broken: Readonly<Record<string, (line: string) => string>> = {
 };
 
 test.each(Object.keys(broken))("wherever %s, most other fields are still located", (how) => {
-  let [all, placed] = [0, 0];
+  let all = 0;
+  let placed = 0;
   for (const text of documents) {
     const lines = text.split("\n");
     const before = fieldsOf(text);

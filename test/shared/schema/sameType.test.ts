@@ -57,7 +57,8 @@ test("every built-in kind is the same as in the document that it was bundled fro
     const { kinds } = schemaFromOpenApi(openApiDocument("1.37", file));
     const own = listBundledKinds().filter((one) => one.apiVersion === apiVersion);
     return own.filter(({ kind }) => {
-      const [bundled, fresh] = [findBundledKind(apiVersion, kind)?.type, kinds.get(toKindKey(apiVersion, kind))];
+      const bundled = findBundledKind(apiVersion, kind)?.type;
+      const fresh = kinds.get(toKindKey(apiVersion, kind));
       return bundled === undefined || fresh === undefined || !equalTypes(bundled, fresh);
     });
   });

@@ -183,10 +183,8 @@ function findUnremovableReasons(
 function findLiveChangesIfRemoved(snapshot: Snapshot, candidates: readonly UnownedFieldCandidate[]): ReadonlyMap<FieldPath, string> {
   const { applier, kind, live, released } = snapshot;
   const reasonsByPath = new Map<FieldPath, string>();
-  const [liveObject, predictedObject] = [
-    getUpToDateLiveObject(live),
-    predictObjectAfterApply(withoutManifestFields(snapshot, listPaths(candidates))),
-  ];
+  const liveObject = getUpToDateLiveObject(live);
+  const predictedObject = predictObjectAfterApply(withoutManifestFields(snapshot, listPaths(candidates)));
   if (liveObject === undefined || predictedObject === undefined) return reasonsByPath;
   const defaultedObject = withDefaults(snapshot, [], predictedObject, liveObject).value;
   const isReleaseUnknown = applier.decided && applier.with === "helm3" && released === undefined && !isExportedFromCluster(snapshot);

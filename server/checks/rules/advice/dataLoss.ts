@@ -60,11 +60,10 @@ export interface AbandonedClaims {
 
 /** Finds the claims that a StatefulSet leaves behind if it takes the place of `former`. A claim is named TEMPLATE-STATEFULSET-N. */
 export function findAbandonedClaims(former: Value | undefined, manifest: Value): AbandonedClaims | undefined {
-  const [oldClaims, newClaims] = [listClaimNames(former), listClaimNames(manifest)];
-  const [abandoned, created] = [
-    oldClaims.filter((name) => !newClaims.includes(name)),
-    newClaims.filter((name) => !oldClaims.includes(name)),
-  ];
+  const oldClaims = listClaimNames(former);
+  const newClaims = listClaimNames(manifest);
+  const abandoned = oldClaims.filter((name) => !newClaims.includes(name));
+  const created = newClaims.filter((name) => !oldClaims.includes(name));
   if (abandoned.length === 0) return undefined;
   return created.length === 0
     ? {

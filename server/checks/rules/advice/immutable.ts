@@ -56,7 +56,8 @@ function adviseOnWorkloadRecreation(snapshot: Snapshot, change: ImmutableFieldCh
     return {
       advice: `If commonLabels adds ${label}, use labels without includeSelectors instead. commonLabels also changes the selectors of Services, which then match no pod`,
     };
-  const [manifest, liveObject] = [snapshot.object.value, getUpToDateLiveObject(snapshot.live)];
+  const manifest = snapshot.object.value;
+  const liveObject = getUpToDateLiveObject(snapshot.live);
   // A new object starts with the file's count, even if another manager scaled the old one.
   const [liveReplicas = 0, newReplicas = liveReplicas] = [readReplicas(liveObject), readReplicas(manifest)];
   if (newReplicas < liveReplicas && deletesClaims(manifest, "whenScaled"))

@@ -99,7 +99,8 @@ function readLastApplied({ live }: Snapshot): Value {
 }
 
 function buildPatchArguments(snapshot: Snapshot, fieldPaths: readonly FieldPath[]): readonly string[] | undefined {
-  const [lastApplied, { type }] = [readLastApplied(snapshot), snapshot.kind];
+  const lastApplied = readLastApplied(snapshot);
+  const { type } = snapshot.kind;
   // Also remove parents that become empty. If such a parent stayed in the annotation while the file lacks it, the next
   // apply would delete it, including the keys that other managers have added.
   const remaining = withoutFields(lastApplied, fieldPaths, type);

@@ -99,7 +99,8 @@ function compareResults(after: Snapshot, live: Value, result: Value, predictBase
  */
 function describeReplicaCut({ object }: Snapshot, live: Value, result: Value, predictBaseline: () => Value): string | undefined {
   if (valueAt(live, "spec", "replicas") === undefined || valueAt(object.value, "spec", "replicas") !== undefined) return undefined;
-  const [liveCount, newCount] = [readReplicas(live), readReplicas(result)];
+  const liveCount = readReplicas(live);
+  const newCount = readReplicas(result);
   if (liveCount === undefined || newCount === undefined || newCount >= liveCount) return undefined;
   return newCount < (readReplicas(predictBaseline()) ?? liveCount) ? `cut replicas from ${liveCount} to ${newCount}` : undefined;
 }
@@ -107,7 +108,8 @@ function describeReplicaCut({ object }: Snapshot, live: Value, result: Value, pr
 function describeLostSecretKeys(live: Value, result: Value, predictBaseline: () => Value): string | undefined {
   if (stringAt(live, "kind") !== "Secret") return undefined;
   const listKeys = (object: Value): readonly string[] => [...asMap(valueAt(mergeStringDataIntoData(object), "data")).keys()];
-  const [keptKeys, baselineKeys] = [new Set(listKeys(result)), new Set(listKeys(predictBaseline()))];
+  const keptKeys = new Set(listKeys(result));
+  const baselineKeys = new Set(listKeys(predictBaseline()));
   const lostKeys = listKeys(live).filter((key) => !keptKeys.has(key) && baselineKeys.has(key));
   return lostKeys.length === 0 ? undefined : `delete ${formatList(lostKeys)} from the Secret`;
 }

@@ -26,7 +26,8 @@ function describeReplicaCut({ live, target, next }: RolledBackObject): string | 
   if (target === "absent" || target === "unread" || valueAt(live, "spec", "replicas") === undefined) return undefined;
   // The rollback leaves `replicas` alone if the restored revision omits it and Helm does not own the live value.
   if (valueAt(target, "spec", "replicas") === undefined && !areReplicasSetByHelm(live)) return undefined;
-  const [liveCount, restoredCount] = [readReplicas(live), readReplicas(target)];
+  const liveCount = readReplicas(live);
+  const restoredCount = readReplicas(target);
   if (liveCount === undefined || restoredCount === undefined || restoredCount >= liveCount) return undefined;
   const nextCount = valueAt(next, "spec", "replicas");
   const isCutAnyway = typeof nextCount === "number" && nextCount <= restoredCount;

@@ -38,7 +38,8 @@ export const crdOwnershipChange: Rule = {
     if (!isCrd(object) || live.state !== "live" || live.stale !== undefined || (!applier.decided && !applier.ask)) return;
     const reportAt = (path: FieldPath, statement: Omit<RuleFinding, "path">): void => report({ path, ...statement });
     const group = stringAt(object.value, "spec", "group") ?? "";
-    const [manifestVersions, liveVersions] = [listCrdVersions(object.value), listCrdVersions(live.live.object)];
+    const manifestVersions = listCrdVersions(object.value);
+    const liveVersions = listCrdVersions(live.live.object);
     if (manifestVersions.some(({ path }) => hasPlaceholderAtOrBelow(object, [...path, field("name")], kind.type))) return;
     const manifestVersionNames = new Set(manifestVersions.map(({ name }) => name));
     const removedVersions = liveVersions.filter(({ name }) => !manifestVersionNames.has(name));

@@ -22,7 +22,8 @@ export const movedItem: Rule = {
     if (!snapshot.applier.decided) return;
     for (const { from, to, keepers, losers } of findRekeyedItems(snapshot)) {
       const managers = [...keepers, ...losers];
-      const [oldItem, newItem] = [formatShortFieldPath(from), formatShortFieldPath(to)];
+      const oldItem = formatShortFieldPath(from);
+      const newItem = formatShortFieldPath(to);
       const ownerNames = formatOwnerNames(snapshot, managers);
       const consequence =
         keepers.length > 0

@@ -78,7 +78,8 @@ function listImagePaths({ object, kind }: Snapshot): readonly FieldPath[] {
 
 /** Compares the version numbers in the tags of one repository. Returns 0 if they are equal or cannot be compared. */
 function compareImageVersions(a: string, b: string): number {
-  const [first, second] = [parseImage(a), parseImage(b)];
+  const first = parseImage(a);
+  const second = parseImage(b);
   if (first.repository !== second.repository) return 0;
   return first.version.map((part, index) => part - (second.version[index] ?? part)).find((difference) => difference !== 0) ?? 0;
 }

@@ -54,7 +54,8 @@ export const takesOver: Rule = {
 
 function describeFieldOverwrite(snapshot: Snapshot, conflict: FieldConflict): FindingStatement {
   const { path, live, sent, managers } = conflict;
-  const [fieldName, ownerNames] = [formatShortFieldPath(path), formatOwnerNames(snapshot, managers)];
+  const fieldName = formatShortFieldPath(path);
+  const ownerNames = formatOwnerNames(snapshot, managers);
   const equivalence = explainEquivalentValues(snapshot, conflict);
   const isScalar = compareCollections(live, sent) === undefined;
   if (equivalence !== undefined)

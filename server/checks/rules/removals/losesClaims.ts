@@ -35,7 +35,8 @@ export function findScaleDownDeletingClaims(snapshot: Snapshot): RuleFinding | u
   const { result, uncertain } = predict(snapshot);
   if (result === undefined || uncertain.length > 0 || !deletesClaims(result.object, "whenScaled")) return undefined;
   const liveObject = getUpToDateLiveObject(snapshot.live);
-  const [before, after] = [liveObject === undefined ? undefined : readReplicas(liveObject), readReplicas(result.object)];
+  const before = liveObject === undefined ? undefined : readReplicas(liveObject);
+  const after = readReplicas(result.object);
   if (before === undefined || after === undefined || after >= before) return undefined;
   return {
     path: fieldPath("spec", "persistentVolumeClaimRetentionPolicy", "whenScaled"),

@@ -63,7 +63,8 @@ function explainHalfRemovedItem(
 ): (Pick<RuleFinding, "detail" | "managers"> & Advice) | undefined {
   const item = problem.kind === "missing" ? findHalfRemovedItem(snapshot, path) : undefined;
   if (item === undefined) return undefined;
-  const [itemName, ownerName] = [formatShortFieldPath(item.path), getManagerDisplayName(item.owner, snapshot.names)];
+  const itemName = formatShortFieldPath(item.path);
+  const ownerName = getManagerDisplayName(item.owner, snapshot.names);
   const cure =
     item.role === "hand"
       ? { advice: `First remove ${itemName} from the live object`, command: planLiveRemoval(snapshot, [item])?.command }
@@ -87,7 +88,8 @@ export function explainInvalidField(snapshot: Snapshot, { path, problem }: Inval
   const value = "value" in problem ? formatShortValue(problem.value) : "";
   switch (problem.kind) {
     case "missing": {
-      const [manifestValue, advice] = [valueAtPath(object.value, path, kind.type), "Add it to the file"];
+      const manifestValue = valueAtPath(object.value, path, kind.type);
+      const advice = "Add it to the file";
       // A patch may remove all items of a list whose merge keys don't distinguish them.
       if (isList(manifestValue) && manifestValue.length > 0)
         return { detail: `${fieldName} is required, and nothing of it would stay`, advice };

@@ -92,7 +92,8 @@ export function listChangeLenses(
   // If all losses of this file's units are located in other files, show them at the top of this one.
   const lossGroups = ownLosses.length > 0 ? groupBy(ownLosses, ({ range }) => findDocument(range.start)) : groupBy(losses, () => 0);
   for (const [document, group] of lossGroups) {
-    const [loss, start] = [findDataLoss(plans, group), documentStarts[document] ?? 0];
+    const loss = findDataLoss(plans, group);
+    const start = documentStarts[document] ?? 0;
     const plan = plans.find((candidate) => listFindings([candidate]).includes(group[0]));
     const hasFix = ownLosses.length > 0 && stepsByDocument.size < maxLossesWithFix;
     stepsByDocument.set(document, hasFix ? listLossSteps(plans, { file, text, version }, group[0]) : []);
@@ -107,7 +108,8 @@ export function listChangeLenses(
   for (const plan of sortedPlans)
     for (const finding of listFindings([plan])) if (finding.file === file && isHarm(finding)) add(finding, plan, describeUnit(plan));
   for (const plan of sortedPlans) {
-    const [{ declaredAt, declaration }, [gap]] = [plan.unit, plan.gaps];
+    const { declaredAt, declaration } = plan.unit;
+    const [gap] = plan.gaps;
     if (declaration !== undefined && declaredAt.file === file && summarize([plan]).outcome !== "unchanged")
       add(declaredAt, plan, describeUnit(plan) + (plan.objects.length === 0 && gap ? ` (${gap.shortReason ?? gap.reason})` : ""));
   }
@@ -117,7 +119,8 @@ export function listChangeLenses(
     if (planned.action === "create" && deletingPlans.includes(plan)) add(planned, plan, describeUnit(plan));
     else if (planned.action !== "unchanged") add(planned, plan, describeObject({ plan, planned }), planned);
   }
-  const [[entry], [urgentPlan]] = [entries, sortedPlans];
+  const [entry] = entries;
+  const [urgentPlan] = sortedPlans;
   if (lensesByDocument.size === 0 && entry !== undefined) add(entry.planned, entry.plan, describeObject(entry), entry.planned);
   if (lensesByDocument.size === 0 && urgentPlan !== undefined)
     add({ range: { start: 0, end: 0 } }, urgentPlan, `Preview ${describeUnit(urgentPlan)}`);
@@ -129,7 +132,8 @@ export function listChangeLenses(
  * the file's own plans is still shown.
  */
 export function listOutdatedLenses(ownLenses: readonly LocatedLens[], lastLenses: LensesByDocument, text: string): readonly LocatedLens[] {
-  const [ownByDocument, starts] = [groupByDocument(ownLenses, text), findDocumentStarts(text)];
+  const ownByDocument = groupByDocument(ownLenses, text);
+  const starts = findDocumentStarts(text);
   const keptLenses = [...lastLenses].flatMap(([document, [lens]]) => {
     const start = starts[document];
     if (ownByDocument.has(document) || lens === undefined || start === undefined) return [];

@@ -241,7 +241,8 @@ function buildFindingNodes(plans: readonly Plan[], isWanted: (finding: PlanFindi
   const nodes = [...causes.values()].map((group) => {
     const [{ plan, finding }] = group;
     const findings = group.map((entry) => entry.finding);
-    const [source, loss] = [toFileLocation(plan, finding), findDataLoss(plans, findings)];
+    const source = toFileLocation(plan, finding);
+    const loss = findDataLoss(plans, findings);
     const isFailure = isHarm(finding) && finding.verdict === "fails";
     const headline = composeHeadlineWithField(finding, isFailure);
     const place = describeDeletedFile(finding.remedies) ?? `${path.basename(finding.file)}:${source.range.start.line + 1}`;

@@ -21,7 +21,9 @@ export interface ReleaseExistenceReader {
 type RevisionListing = readonly ReleaseRevision[] | "denied" | undefined;
 
 /** A release is more likely to be installed soon than to be uninstalled, so only its existence is cached for long. */
-const [existingTtlMs, otherTtlMs, maxCachedReleases] = [60_000, 5_000, 256];
+const existingTtlMs = 60_000;
+const otherTtlMs = 5_000;
+const maxCachedReleases = 256;
 
 export function createReleaseExistenceReader(
   connection: Pick<ApiServerConnection, "send">,

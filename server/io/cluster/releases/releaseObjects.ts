@@ -50,7 +50,9 @@ const privilegedKinds = new Set(["Secret", "Role", "RoleBinding", "ClusterRole",
 /** The Accept header for metadata-only lists. It has no plain JSON fallback, so that no server sends Secret data. */
 export const metadataOnlyAccept = "application/json;as=PartialObjectMetadataList;g=meta.k8s.io;v=v1";
 const helmLabelQuery = `labelSelector=${encodeURIComponent("app.kubernetes.io/managed-by=Helm")}&limit=250`;
-const [maxKinds, maxPages, cacheTtlMs] = [2_000, 100, 60_000];
+const maxKinds = 2_000;
+const maxPages = 100;
+const cacheTtlMs = 60_000;
 /** Three of the connection's four request slots, which leaves one for reads that a user is waiting for. */
 const maxConcurrentLists = 3;
 
@@ -60,7 +62,8 @@ export function createReleaseObjectFinder(
 ): ReleaseObjectFinder {
   const listingCache = createSingleFlightCache<ReleaseObjectListing>((listing) => (listing === "failed" ? 0 : cacheTtlMs), 2 * maxKinds);
   const requestSlots = createSemaphore(maxConcurrentLists);
-  let [gate, gateCreatedAt] = [createListGate(connection), performance.now()];
+  let gate = createListGate(connection);
+  let gateCreatedAt = performance.now();
 
   function forgetRefusals(): void {
     [gate, gateCreatedAt] = [createListGate(connection), performance.now()];

@@ -5,7 +5,8 @@
  * apart from a prefix that a protocol adds, such as Bitbucket's `scm`.
  */
 export function isSameRepository(url: string, otherUrl: string): boolean {
-  const [a, b] = [parseGitUrl(url), parseGitUrl(otherUrl)];
+  const a = parseGitUrl(url);
+  const b = parseGitUrl(otherUrl);
   return a.name === b.name && (a.host !== b.host || a.owner.endsWith(b.owner) || b.owner.endsWith(a.owner));
 }
 

@@ -26,7 +26,8 @@ export async function listMissingSubmodules(root: string): Promise<readonly stri
 
 /** `repositories` are the root and the submodules that are checked out. */
 export async function listSubmodules(root: string): Promise<{ repositories: ReadonlySet<string>; missingFolders: readonly string[] }> {
-  const [repositories, missingFolders] = [new Set([root]), [] as string[]];
+  const repositories = new Set([root]);
+  const missingFolders = [] as string[];
   for (const repository of repositories) {
     const gitmodules = await readTextOrEmpty(path.join(repository, ".gitmodules"), root);
     for (const [, name = ""] of gitmodules.matchAll(/^[ \t]*path[ \t]*=(.*)/gm)) {

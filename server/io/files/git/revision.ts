@@ -57,8 +57,11 @@ interface Differences {
   isCommitted(name: string): boolean;
 }
 
-const [folderMode, linkMode, submoduleMode] = ["040000", "120000", "160000"];
-const [maxFileBytes, maxTotalBytes] = [32 * 1024 * 1024, 256 * 1024 * 1024];
+const folderMode = "040000";
+const linkMode = "120000";
+const submoduleMode = "160000";
+const maxFileBytes = 32 * 1024 * 1024;
+const maxTotalBytes = 256 * 1024 * 1024;
 const gitLimits = { maxMs: 120_000, maxBytes: 2 * maxTotalBytes };
 const maxSubmodules = 200;
 const missingBlobCode = "ENODATA";
@@ -282,7 +285,8 @@ async function readBlobsWithinBudget(
 ): Promise<ReadonlyMap<string, Buffer | string>> {
   const listing = ids.size === 0 ? undefined : await git(["cat-file", "--batch-check"], `${[...ids].join("\n")}\n`);
   const blobs = [...(listing?.toString() ?? "").matchAll(/^(\w+) blob (\d+)$/gm)].map(([, id = "", size]) => ({ id, size: Number(size) }));
-  const [fittingIds, tooLarge] = [new Set<string>(), new Map<string, Buffer | string>()];
+  const fittingIds = new Set<string>();
+  const tooLarge = new Map<string, Buffer | string>();
   for (const { id, size } of blobs.sort((a, b) => a.size - b.size)) {
     if (size > Math.min(maxFileBytes, budget.bytes)) tooLarge.set(id, "EFBIG");
     else {

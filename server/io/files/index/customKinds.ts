@@ -113,7 +113,8 @@ function mergeSchemas(schema: Value | undefined, otherSchema: Value | undefined,
     const childSchema = mergeSchemas(schema.get(key), otherSchema.get(key), depth + 1);
     if (childSchema !== undefined) mergedSchema.set(key, childSchema);
   }
-  const [baseProperties, otherProperties] = [schema.get("properties"), otherSchema.get("properties")];
+  const baseProperties = schema.get("properties");
+  const otherProperties = otherSchema.get("properties");
   if (isMap(otherProperties)) {
     const properties = new Map(isMap(baseProperties) ? baseProperties : []);
     for (const [name, field] of otherProperties) properties.set(name, mergeSchemas(properties.get(name), field, depth + 1) ?? field);

@@ -76,7 +76,8 @@ interface ParsedKustomization extends KustomizationSummary {
 
 const maxAncestorFolders = 12;
 const maxFiles = 50_000;
-const [maxBytes, maxTotalBytes] = [1024 * 1024, 64 * 1024 * 1024];
+const maxBytes = 1024 * 1024;
+const maxTotalBytes = 64 * 1024 * 1024;
 
 /** While `isDiskUnchanged`, the repository is not searched again. */
 export function createKustomizationIndex(

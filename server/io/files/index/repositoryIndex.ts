@@ -70,8 +70,10 @@ export interface RepositoryIndexOptions {
 }
 
 /** The file limit exceeds the largest bundles of CRDs, which repositories often hold and which must not count as gaps. */
-const [maxBytes, maxTotalBytes] = [32 * 1024 * 1024, 512 * 1024 * 1024];
-const [maxFiles, maxDeclarations] = [50_000, 20_000];
+const maxBytes = 32 * 1024 * 1024;
+const maxTotalBytes = 512 * 1024 * 1024;
+const maxFiles = 50_000;
+const maxDeclarations = 20_000;
 /** Limits the deployer objects that share a name, because they are compared pairwise to tell their clusters apart. */
 const maxSameNameObjects = 200;
 
@@ -96,8 +98,11 @@ export function createRepositoryIndex({
   });
   let findRepository = createRepositoryFinder(initialRoots, undefined, async () => []);
   let writtenDeclarations: readonly ApplyDeclaration[] | undefined;
-  let [declarationsByFile, declarationsByPath, renderedDeclarationsByPath] = [indexByPath([]), indexByPath([]), indexByPath([])];
-  let [declarationsByReference, renderedDeclarationsByFile] = [indexByPath([]), indexByPath([])];
+  let declarationsByFile = indexByPath([]);
+  let declarationsByPath = indexByPath([]);
+  let renderedDeclarationsByPath = indexByPath([]);
+  let declarationsByReference = indexByPath([]);
+  let renderedDeclarationsByFile = indexByPath([]);
   let replacedDeclarations: ReadonlySet<ApplyDeclaration> = new Set();
   let filesByName: ReadonlyMap<string, readonly string[]> = new Map();
   let settings: readonly (DeployerSetting & { readonly file: string })[] = [];
@@ -107,7 +112,8 @@ export function createRepositoryIndex({
    * declarations.
    */
   let hasListedFiles = false;
-  let [hasWrittenCharts, hasRenderedCharts] = [false, false];
+  let hasWrittenCharts = false;
+  let hasRenderedCharts = false;
   let indexedFilesKey = "";
   let searchCount = 0;
 

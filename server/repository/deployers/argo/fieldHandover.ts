@@ -9,7 +9,8 @@ import { type FieldHandover, type FieldOfObject, toPatchTarget } from "../fieldH
 export const respectOption = "RespectIgnoreDifferences=true";
 
 export function handOverFromApplication(application: Value, { object, keys }: FieldOfObject): FieldHandover {
-  const [apiVersion, target] = [stringAt(object, "apiVersion") ?? "", toPatchTarget(object)];
+  const apiVersion = stringAt(object, "apiVersion") ?? "";
+  const target = toPatchTarget(object);
   const isInList = keys.some((key) => typeof key === "number");
   // With `RespectIgnoreDifferences`, Argo CD keeps a custom resource's whole live list if a field in it is ignored, and
   // so would discard later edits of the list.

@@ -50,7 +50,8 @@ export function listIgnoreRuleSets(request: ApplyRequest): readonly IgnoreRuleSe
 function parseIgnoreRules(sourceLabel: string, rules: readonly Value[], request: ApplyRequest): IgnoreRuleSet {
   const matchingRules = rules.slice(0, maxFieldSelectors).filter((rule) => ruleMatchesObject(rule, request));
   const collectStrings = (key: string): readonly string[] => matchingRules.flatMap((rule) => stringsAt(rule, key));
-  const [jsonPointers, jqExpressions] = [collectStrings("jsonPointers"), collectStrings("jqPathExpressions")];
+  const jsonPointers = collectStrings("jsonPointers");
+  const jqExpressions = collectStrings("jqPathExpressions");
   const parsedSelectors = [
     ...jsonPointers.slice(0, maxFieldSelectors).map(parseJsonPointer),
     ...jqExpressions.slice(0, maxFieldSelectors).map(parseJqPath),

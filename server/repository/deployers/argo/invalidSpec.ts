@@ -22,7 +22,8 @@ export function refuseInvalidDestination(application: LocatedValue): void {
 }
 
 export function refuseIncompleteSource(source: LocatedValue): void {
-  const [url, chart] = [fieldAt(source, "repoURL"), fieldAt(source, "chart")];
+  const url = fieldAt(source, "repoURL");
+  const chart = fieldAt(source, "chart");
   if (url?.value === "") throwFailureAt(url, "its source has an empty repoURL", "Write the repository's address");
   if (chart?.value && (valueAt(source.value, "targetRevision") ?? "") === "")
     throwFailureAt(chart, "its chart has no targetRevision", "Add the chart's version");

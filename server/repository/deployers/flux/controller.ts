@@ -75,7 +75,8 @@ export function readInventory(liveController: Value): readonly ObjectKey[] {
     // The id is namespace_name_group_kind, where two underscores in a name stand for a colon.
     const [namespace, ...idSegments] = (stringAt(entry, "id") ?? "").split("_");
     const [group, kind] = idSegments.splice(-2);
-    const [version, name] = [stringAt(entry, "v"), idSegments.join("_").replaceAll("__", ":")];
+    const version = stringAt(entry, "v");
+    const name = idSegments.join("_").replaceAll("__", ":");
     if (!version || !kind || !name) return [];
     return { apiVersion: group ? `${group}/${version}` : version, kind, namespace: namespace || undefined, name };
   });

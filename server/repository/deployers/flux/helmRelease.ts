@@ -113,7 +113,8 @@ const preventUninstallAdvice =
 
 function getPrunePolicy(config: DeployerConfig, live: Value): PrunePolicy {
   const policy = { tool: "Flux", unit: describeController(config.controller), ...readHelmResourcePolicy(live) };
-  const [cause, uninstall] = [describeUninstall(config), config.decision?.uninstall];
+  const cause = describeUninstall(config);
+  const uninstall = config.decision?.uninstall;
   if (cause === undefined || uninstall === undefined) return policy;
   const notPrunedReason = isDeletedByUninstall(live) === false ? policy.notPrunedReason : undefined;
   const { tool, unit, keepAnnotation } = policy;
@@ -126,7 +127,8 @@ function describeUninstall({ decision }: DeployerConfig): string | undefined {
 
 function findRecreationPolicy(request: ApplyRequest): ObjectRecreationPolicy | undefined {
   const { decision, live } = request;
-  const [because, owner] = [describeUninstall(request), live && findOwningHelmRelease(live.object)];
+  const because = describeUninstall(request);
+  const owner = live && findOwningHelmRelease(live.object);
   if (because === undefined || live === undefined || owner === undefined || decision?.uninstall === undefined) return undefined;
   return isSameTrackingOwner(owner, decision.uninstall.release) && isDeletedByUninstall(live.object) !== false
     ? { when: "reinstalled", because }

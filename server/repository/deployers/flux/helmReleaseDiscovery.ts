@@ -28,12 +28,14 @@ export const helmReleaseDiscovery: UnitDiscovery = {
   canRender: ({ value }) => isHelmRelease(value),
 
   async readDeclaredApplies(value, _file, repository) {
-    const [name, spec] = [stringAt(value, "metadata", "name"), valueAt(value, "spec")];
+    const name = stringAt(value, "metadata", "name");
+    const spec = valueAt(value, "spec");
     if (!isHelmRelease(value) || name === undefined || !isMap(spec)) return [];
     const referencedHelmCharts =
       stringAt(spec, "chartRef", "kind") === "HelmChart" ? repository.findObjects("HelmChart", stringAt(spec, "chartRef", "name")) : [];
     const chartSpec = valueAt(referencedHelmCharts[0] ?? spec.get("chart"), "spec");
-    const [chart, sourceRef] = [stringAt(chartSpec, "chart"), valueAt(chartSpec, "sourceRef")];
+    const chart = stringAt(chartSpec, "chart");
+    const sourceRef = valueAt(chartSpec, "sourceRef");
     const folder =
       chart === undefined || stringAt(sourceRef, "kind") === undefined ? undefined : await findLocalFolder(sourceRef, chart, repository);
     const valuesFiles =
@@ -167,11 +169,13 @@ const knownChartOptions: readonly string[] = [
 /** Resolves the chart named by `helmChart`, which is a HelmChart object or a HelmRelease's `spec.chart` template. */
 async function resolveChartSpec(helmChart: LocatedValue, namespace: string | undefined, workspace: UnitWorkspace): Promise<ResolvedChart> {
   const spec = fieldAt(helmChart, "spec");
-  const [chartField, sourceRef] = [fieldAt(spec, "chart"), fieldAt(spec, "sourceRef")];
+  const chartField = fieldAt(spec, "chart");
+  const sourceRef = fieldAt(spec, "sourceRef");
   if (spec === undefined || chartField === undefined || sourceRef === undefined)
     throwRenderErrorAt(helmChart, "it names no chart and source", "Add spec.chartRef, or chart and sourceRef in spec.chart.spec");
   refuseUnknownOptions(spec, "chart.spec", knownChartOptions);
-  const [chart, valuesFiles] = [String(chartField.value), listValuesFiles(spec.value)];
+  const chart = String(chartField.value);
+  const valuesFiles = listValuesFiles(spec.value);
   const ignoresMissingFiles = valueAt(spec.value, "ignoreMissingValuesFiles") === true;
   const sharedFields = {
     replacesDefaults: valuesFiles.length > 0,

@@ -30,7 +30,8 @@ export const kustomizationDiscovery: UnitDiscovery = {
   canRender: ({ value }) => isKustomization(value),
 
   async readDeclaredApplies(value, _file, repository) {
-    const [name, spec] = [stringAt(value, "metadata", "name"), valueAt(value, "spec")];
+    const name = stringAt(value, "metadata", "name");
+    const spec = valueAt(value, "spec");
     if (!isKustomization(value) || name === undefined || !isMap(spec)) return [];
     const specPath = stringAt(spec, "path");
     // A Kustomization with neither `path` nor `sourceRef` is a fragment, such as a patch, and does not refer to the repository root.

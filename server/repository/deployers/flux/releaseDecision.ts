@@ -39,7 +39,8 @@ function reusesChart(manifest: Value, live: Value, chart: DecisionRequest["chart
 /** Finds the change for which Flux uninstalls the last release. Without `renderedChartName`, a chart in Git is taken to keep its name. */
 function findUninstall(manifest: Value, live: Value, renderedChartName?: string): ReleaseUninstall | undefined {
   const lastRelease = findLatestSnapshot(live);
-  const [name, namespace] = [stringAt(lastRelease, "name"), stringAt(lastRelease, "namespace")];
+  const name = stringAt(lastRelease, "name");
+  const namespace = stringAt(lastRelease, "namespace");
   if (name === undefined || namespace === undefined || !stringAt(live, "status", "storageNamespace")) return undefined;
   const readOption = (option: string): string | undefined => stringAt(readSpecAfterApply(manifest, live, option)) || undefined;
   const [ownName = "", ownNamespace] = ["name", "namespace"].map((key) => stringAt(live, "metadata", key));

@@ -88,7 +88,8 @@ function findCrdFiles({ rendering }: PreflightRequest, crds: readonly SkippedCrd
 }
 
 function locateFirstCrd(request: PreflightRequest, crds: readonly SkippedCrd[]): Pick<UnitRuleFinding, "file" | "range"> {
-  const [[crd], [file]] = [crds, findCrdFiles(request, crds)];
+  const [crd] = crds;
+  const [file] = findCrdFiles(request, crds);
   if (crd === undefined || file === undefined) return {};
   const start = Math.max(0, crd.text.indexOf(crd.key.name));
   return { file, range: { start, end: start + crd.key.name.length } };

@@ -100,7 +100,8 @@ export function findOversizedRecord({ rendering: { oversizedRelease } }: Preflig
 
 function findDroppedValues({ rendering: { droppedValues = [] } }: PreflightRequest): readonly UnitRuleFinding[] {
   if (droppedValues.length === 0) return [];
-  const [noun, pronoun] = [pluralize(droppedValues.length, "value", "values"), pluralize(droppedValues.length, "it", "them")];
+  const noun = pluralize(droppedValues.length, "value", "values");
+  const pronoun = pluralize(droppedValues.length, "it", "them");
   return [
     {
       rule: dropsValues,

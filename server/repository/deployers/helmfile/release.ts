@@ -219,7 +219,8 @@ function readSetParameter(
   release: Value,
   workspace: UnitWorkspace,
 ): Pick<Release, "values" | "flags"> {
-  const [name, valueField] = [stringAt(parameter.value, "name") ?? "", fieldAt(parameter, "value")];
+  const name = stringAt(parameter.value, "name") ?? "";
+  const valueField = fieldAt(parameter, "value");
   const escapedItems = listAt(parameter.value, "values").map((item) => String(item).replaceAll(",", "\\,"));
   const text =
     expandReleasePlaceholders(String(valueField?.value ?? ""), release).replace(/^\{/, "\\{") ||

@@ -28,7 +28,8 @@ export function judgeHelmFailure(
   unknownInputs: readonly UnknownChartInput[],
 ): RenderProblem {
   const problem = toHelmRenderError(failure, inputs).refusal;
-  const [error, relaxedError] = [readError(failure), readError(relaxedFailure)];
+  const error = readError(failure);
+  const relaxedError = readError(relaxedFailure);
   if (problem.code !== "failed" || error !== relaxedError || versionDependentPattern.test(error)) return problem;
   const quotedError = problem.message.replace(/^helm says: /, "");
   if (error.includes("chart requires kubeVersion"))

@@ -86,7 +86,8 @@ export function createDisablingValueFinder(
   };
 }
 
-const [maxGuards, maxDepth] = [1_000, 10];
+const maxGuards = 1_000;
+const maxDepth = 10;
 
 function readConditionalTemplates(file: string, text: string): readonly ConditionalTemplate[] {
   const folders = file.split(path.sep);

@@ -13,7 +13,11 @@ import { findEffectiveChartValue, toReleaseKeyPath } from "./values.ts";
 type ChartInputs = Pick<HelmInputs, "chart" | "templates" | "layers">;
 type Keys = readonly string[];
 
-const [maxLines, maxConditions, maxReferences, maxValueKeys, maxValueDepth] = [50, 6, 200, 20_000, 8];
+const maxLines = 50;
+const maxConditions = 6;
+const maxReferences = 200;
+const maxValueKeys = 20_000;
+const maxValueDepth = 8;
 
 /** Lists the switches for the template lines that print `key`, those of the innermost conditions first. */
 export function listFieldSwitches(inputs: ChartInputs, key: string): readonly ChartSwitch[] {

@@ -134,7 +134,8 @@ function reportUnservedLookup(inputs: HelmInputs): readonly RenderProblem[] {
  * is relative to the template's own chart or subchart.
  */
 function locateInTemplate(chart: Chart, template: string, range: Range): FileRange & { readonly name: string } {
-  const [[scope], file] = [findChartScopesOfFile(chart, template), chart.files.get(template)];
+  const [scope] = findChartScopesOfFile(chart, template);
+  const file = chart.files.get(template);
   const location = file === undefined || scope?.isReadOnly ? (scope ?? chart).declaredAt : { file: file.file, range };
   return { ...location, name: template.slice(scope?.folder.length) };
 }

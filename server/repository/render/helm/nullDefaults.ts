@@ -51,7 +51,8 @@ export async function markNullDependentFields(
     objects: manifest.objects.map((object, index) => {
       const differences = { fields: [], incomplete: [] };
       for (const matches of counterparts) {
-        const [own, other] = [objects[index], matches[index]];
+        const own = objects[index];
+        const other = matches[index];
         if (own && other) collectDifferences(own.locatedValue.value, other.locatedValue.value, "", differences);
       }
       if (differences.fields.length + differences.incomplete.length === 0) return object;
@@ -80,7 +81,8 @@ function listNullDefaults(layers: readonly ValuesLayer[]): readonly KeyPath[] {
 }
 
 function removeNulls(layer: ValuesLayer, nullPaths: readonly KeyPath[]): ValuesLayer {
-  const [prefix, [document, nextDocument]] = [layer.scope?.valuesPath ?? [], layer.documents()];
+  const prefix = layer.scope?.valuesPath ?? [];
+  const [document, nextDocument] = layer.documents();
   const ownPaths = nullPaths.filter(
     (keys) => startsWithKeys(keys, prefix) && findEffectiveChartValue([layer], keys)?.locatedValue.value === null,
   );

@@ -115,7 +115,8 @@ export function markUnknownFields(
   const bodiesWithLookupChecks = findBodiesValidatingLookups(taintedInputs);
 
   return objects.map((object, index) => {
-    const [counterpart, template] = [counterparts[index], findTemplate(inputs.chart, object.template)];
+    const counterpart = counterparts[index];
+    const template = findTemplate(inputs.chart, object.template);
     const bodiesPerInput = topLevelBodiesPerInput.map((bodies) => bodies.get(template?.name ?? ""));
     const dependentFieldsPerInput = taintedInputs.map(({ name, kind }, inputIndex): InputDependentFields => {
       const body = bodiesPerInput[inputIndex];

@@ -104,7 +104,8 @@ function getBaseName(name: string): string {
 const splitTemplateBodies: (file: ChartFile) => readonly TemplateBody[] = memoize((file) => {
   const topLevel: TemplateBody = { definedName: undefined, tokens: [] };
   const bodies = [topLevel];
-  let [currentBody, depth] = [topLevel, 0];
+  let currentBody = topLevel;
+  let depth = 0;
   for (const line of parseTemplate(file)) {
     let offset = 0;
     for (const action of line.actions) {

@@ -102,7 +102,8 @@ export function findValueReferences(code: string): readonly (readonly string[])[
 
 /** Applies edits to a template's text. If edits overlap, only the first is applied. */
 export function editTemplate(text: string, edits: readonly TextReplacement[]): string {
-  let [editedText, copiedUpTo] = ["", 0];
+  let editedText = "";
+  let copiedUpTo = 0;
   for (const edit of edits.toSorted((a, b) => a.start - b.start)) {
     if (edit.start < copiedUpTo) continue;
     editedText += text.slice(copiedUpTo, edit.start) + edit.text;

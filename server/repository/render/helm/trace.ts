@@ -69,7 +69,8 @@ export async function traceFieldSources(
   );
 
   const [objects, lineTracedObjects, ...objectsPerValueRun] = await Promise.all([plainObjectsPromise, lineTraceRun, ...valueTraceRuns]);
-  const [getLocator, valueSearch] = [createTemplateSourceLocator(inputs), createChartValueSearch(inputs)];
+  const getLocator = createTemplateSourceLocator(inputs);
+  const valueSearch = createChartValueSearch(inputs);
   return objects.map((object, index) => {
     const valueTracedObjects = objectsPerValueRun
       .flatMap((runObjects) => runObjects[index] ?? [])

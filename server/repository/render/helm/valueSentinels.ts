@@ -24,7 +24,8 @@ export interface ValueSentinels {
 }
 
 /** The range of numeric sentinels. They have six digits, since Helm prints longer numbers with an exponent. */
-const [firstSentinelNumber, lastSentinelNumber] = [710_000, 999_999];
+const firstSentinelNumber = 710_000;
+const lastSentinelNumber = 999_999;
 const sentinelPattern = /(?:ownval|999\.710\.)(\d+)z?|(?<!\d)(\d{6})(?!\d)/g;
 
 export function createValueSentinels(): ValueSentinels {
@@ -65,12 +66,14 @@ export function createValueSentinels(): ValueSentinels {
     },
     findValuesInText: (text) => locateSentinels(text).map(({ written }) => written),
     findValueOfField(tracedValue, renderedValue) {
-      const [tracedText, plainText] = [String(tracedValue), String(renderedValue)];
+      const tracedText = String(tracedValue);
+      const plainText = String(renderedValue);
       const sentinels = tracedText === plainText ? [] : locateSentinels(tracedText);
       // If a field combines several values, choose the last: in an image reference that is the tag, which is what users change.
       const lastSentinel = sentinels.at(-1);
       if (lastSentinel === undefined) return undefined;
-      let [before, offset] = ["", 0];
+      let before = "";
+      let offset = 0;
       for (const sentinel of sentinels) {
         before += tracedText.slice(offset, sentinel.start) + (sentinel === lastSentinel ? "" : String(sentinel.written.locatedValue.value));
         offset = sentinel.end;

@@ -12,7 +12,9 @@ import { getChartFileText } from "./chartFiles.ts";
 import type { HelmInputs, HelmRunner } from "./model.ts";
 import { type ChartValueNode, getChildValuesByKey, listRootValues, mayBeSetByFlag, startsWithKeys, type ValuesLayer } from "./values.ts";
 
-const [maxRuns, maxDepth, maxValues] = [20, 10, 20_000];
+const maxRuns = 20;
+const maxDepth = 10;
+const maxValues = 20_000;
 
 export function createValuesProbe({ release, chart, templates, layers }: HelmInputs, run: HelmRunner): ValuesProbe {
   const userLayers = layers.filter(({ name, file, scope }) => !name.startsWith("chart/") && file !== "" && scope === undefined);

@@ -32,7 +32,8 @@ const nonMonotonicKeywords: ReadonlySet<string> = new Set([
 ]);
 
 export const makeOfflineSchema: (file: ChartFile) => OfflineSchema = memoize(({ content }) => {
-  let [isComplete, isMonotonic] = [true, true];
+  let isComplete = true;
+  let isMonotonic = true;
   const sanitize = (key: string, value: unknown): unknown => {
     if (nonMonotonicKeywords.has(key)) isMonotonic = false;
     if (typeof value !== "string") return value;

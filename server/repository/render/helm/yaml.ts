@@ -53,13 +53,15 @@ export function matchObjectsAcrossRuns(
   const getKindKey = ({ locatedValue, template }: HelmObject): string => `${template} ${stringAt(locatedValue.value, "kind")}`;
   const getNameKey = (object: HelmObject): string =>
     [getKindKey(object), ...["namespace", "name"].map((key) => stringAt(object.locatedValue.value, "metadata", key))].join(" ");
-  const [objectsByKind, othersByKind] = [groupBy(objects, getKindKey), groupBy(otherRunObjects, getKindKey)];
+  const objectsByKind = groupBy(objects, getKindKey);
+  const othersByKind = groupBy(otherRunObjects, getKindKey);
   const othersByName = groupBy(otherRunObjects, getNameKey);
   return objects.map((object) => {
     const namesakes = othersByName.get(getNameKey(object));
     if (namesakes?.length === 1) return namesakes[0];
     // If the name does not identify one object, match by position, since a sentinel or a random value may be part of the name.
-    const [own, others] = [objectsByKind.get(getKindKey(object)), othersByKind.get(getKindKey(object))];
+    const own = objectsByKind.get(getKindKey(object));
+    const others = othersByKind.get(getKindKey(object));
     return own !== undefined && own.length === others?.length ? others[own.indexOf(object)] : undefined;
   });
 }

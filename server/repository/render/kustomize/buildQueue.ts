@@ -26,7 +26,8 @@ interface WaitingBuild {
 const minBuildsToMerge = 12;
 /** kustomize compares all objects with each other, so a larger run costs more than it saves. */
 const maxObjectsPerRun = 160;
-const [idleCheckMs, maxWaitMs] = [10, 2_000];
+const idleCheckMs = 10;
+const maxWaitMs = 2_000;
 
 export function createBuildQueue(): QueueBuild {
   const cores = availableParallelism();

@@ -34,7 +34,8 @@ function dropQuotedInputs(error: string): string {
 
 /** Removes the text from the first `start` to the last `end`. */
 function removeTextBetween(text: string, start: string, end: string): string {
-  const [from, to] = [text.indexOf(start), text.lastIndexOf(end)];
+  const from = text.indexOf(start);
+  const to = text.lastIndexOf(end);
   return from < 0 ? text : text.slice(0, from) + (to < from + start.length ? "" : text.slice(to + end.length));
 }
 

@@ -96,7 +96,8 @@ function restoreSourcesOfChart(builtRendering: Rendering, rendering: Rendering, 
  */
 async function toRelease(chart: HelmChartsEntry, overrides: DeployerBuildOptions | undefined): Promise<Release> {
   const { value } = chart.entry;
-  const [kubeVersion, apiVersions] = [stringAt(value, "kubeVersion"), stringsAt(value, "apiVersions")];
+  const kubeVersion = stringAt(value, "kubeVersion");
+  const apiVersions = stringsAt(value, "apiVersions");
   const name = stringAt(value, "releaseName") || stringAt(value, "nameTemplate") || "release-name";
   if (name.includes("{{") || valueAt(value, "devel") === true)
     throwRenderErrorAt(chart.entry, "nameTemplate and devel are not modelled", "Set releaseName and version", "helm");

@@ -105,7 +105,8 @@ function assertNoDuplicateObjects(objects: readonly TransformedObject[]): void {
   const filesByObjectId = new Map<string, string>();
   for (const { value, sources } of objects) {
     const { file = "" } = sources.get("") ?? {};
-    const [id, name] = [getResourceId(value), `${stringAt(value, "kind")} ${stringAt(value, "metadata", "name")}`];
+    const id = getResourceId(value);
+    const name = `${stringAt(value, "kind")} ${stringAt(value, "metadata", "name")}`;
     const earlierFile = filesByObjectId.get(id);
     if (earlierFile !== undefined) {
       const locationText =
@@ -190,7 +191,8 @@ export function isClusterScoped(object: Value): boolean {
 }
 
 function setNamespace(object: TransformedObject, namespaceField: LocatedValue): void {
-  const [apiVersion, kind] = [stringAt(object.value, "apiVersion") ?? "", stringAt(object.value, "kind") ?? ""];
+  const apiVersion = stringAt(object.value, "apiVersion") ?? "";
+  const kind = stringAt(object.value, "kind") ?? "";
   const namespace = namespaceField.value;
   if (apiVersion === "v1" && kind === "Namespace")
     setFieldWithSource(object, ["metadata", "name"], namespace, toValueSource(namespaceField, namespace));

@@ -92,7 +92,8 @@ function isPlainCustomResource(object: Value): boolean {
 
 function readPatch(entry: LocatedValue, { inputs }: KustomizeLayer): Patch | undefined {
   const fields = getFields(entry);
-  const [inline, file] = [fields.get("patch"), inputs.get(stringAt(entry.value, "path") ?? "")];
+  const inline = fields.get("patch");
+  const file = inputs.get(stringAt(entry.value, "path") ?? "");
   const text = inline === undefined ? file?.text : inline.value;
   // kustomize trims an inline patch, and reads one that starts with a bracket as strict JSON.
   if (fields.size !== 2 || typeof text !== "string" || /^[\s[]/.test(text) || schemaCommentPattern.test(text)) return undefined;

@@ -55,7 +55,8 @@ export async function createKustomizeInputReader(
   const readCache = new Map<string, Promise<ReferencedFile>>();
   // Limits concurrent reads. Time spent waiting here does not count against the disk timeout.
   const readSemaphore = createSemaphore(8);
-  let [totalBytes, totalValues] = [0, 0];
+  let totalBytes = 0;
+  let totalValues = 0;
 
   async function readInputFile(file: string, isYaml: boolean, referrer: LocatedValue | undefined): Promise<ReferencedFile> {
     const unsavedText = open.get(file);

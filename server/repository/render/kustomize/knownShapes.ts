@@ -73,9 +73,13 @@ export function isKnownKustomization(layer: KustomizeLayer, ignoredFields: Reado
 
 /** Whether kustomize passes a manifest on as kubectl would read it. */
 export function isKnownManifest({ value, node }: LocatedValue): boolean {
-  const [apiVersion, kind, name] = [stringAt(value, "apiVersion"), stringAt(value, "kind"), stringAt(value, "metadata", "name")];
+  const apiVersion = stringAt(value, "apiVersion");
+  const kind = stringAt(value, "kind");
+  const name = stringAt(value, "metadata", "name");
   const getMetadata = (field: string): Value => valueAt(value, "metadata", field) ?? null;
-  const [namespace, labels, annotations] = [getMetadata("namespace"), getMetadata("labels"), getMetadata("annotations")];
+  const namespace = getMetadata("namespace");
+  const labels = getMetadata("labels");
+  const annotations = getMetadata("annotations");
   // kustomize flattens Lists.
   if (!apiVersion || !kind || !name || kind.endsWith("List")) return false;
   // kustomize turns the values of annotations into strings, and some annotations have a meaning to it.

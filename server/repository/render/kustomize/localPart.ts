@@ -124,7 +124,9 @@ export function listExternalReferences(
 ): readonly { readonly name: string; readonly pointer: string }[] {
   if (isList(value)) return value.flatMap((item, index) => listExternalReferences(item, localNames, key, `${pointer}/${index}`));
   if (!isMap(value)) return [];
-  const [kind, name, secretName] = [kindByReferenceKey.get(key), stringAt(value, "name"), stringAt(value, "secretName")];
+  const kind = kindByReferenceKey.get(key);
+  const name = stringAt(value, "name");
+  const secretName = stringAt(value, "secretName");
   // Only some of these keys are references that kustomize rewrites: not an Ingress's `service`, which has no namespace, nor a subject that
   // is a user.
   const isReference = key === "service" ? value.has("namespace") : key !== "subjects" || stringAt(value, "kind") === "ServiceAccount";

@@ -103,7 +103,8 @@ export function createKustomizeRenderer(): Renderer<string, KustomizeRenderOptio
 
   return {
     async render(folder, options) {
-      const [remotes, charts] = [createRemoteResourceResolver(options), createChartInflater(helm, options)];
+      const remotes = createRemoteResourceResolver(options);
+      const charts = createChartInflater(helm, options);
       const toRefusedRendering = (error: unknown): Rendering => {
         const problem = toRenderProblem(error);
         // A chart may render other objects for the real cluster, and kustomize may accept those.
@@ -128,7 +129,8 @@ export function canRenderWithoutRemotes(root: KustomizeLayer): boolean {
 
 /** Explains why an object's rendering is uncertain, if it depends on a remote object. */
 function explainRemoteDependency({ value, sources }: RenderedObject, localNames: ReadonlySet<string>): RenderProblem | undefined {
-  const [name, source] = [listExternalReferences(value, localNames)[0]?.name, sources.get("")];
+  const name = listExternalReferences(value, localNames)[0]?.name;
+  const source = sources.get("");
   if (name === undefined) return undefined;
   // Omit the referenced object's name, so that reports can group the many objects with this gap under one message.
   const message = `it names a ${name.split(" ")[0]} that may come from elsewhere under another name`;

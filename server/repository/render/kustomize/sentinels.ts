@@ -48,7 +48,8 @@ export interface Sentinels {
   findSourceOfSentinelKey(name: string): SentinelSource | undefined;
 }
 
-const [sentinelPrefix, sentinelSuffix] = ["ownsource", "z"];
+const sentinelPrefix = "ownsource";
+const sentinelSuffix = "z";
 const firstSentinelNumber = 7_000_000_000;
 const maxSentinels = 2_000_000;
 
@@ -161,7 +162,8 @@ export function createSentinels({ addsSentinelKeys, preservedFields, delimiters 
     printEnvFileWithSentinels({ file, text }) {
       let nextLineStart = 0;
       const lines = text.split("\n").map((line) => {
-        const [start, equalsIndex] = [nextLineStart, line.indexOf("=")];
+        const start = nextLineStart;
+        const equalsIndex = line.indexOf("=");
         nextLineStart += line.length + 1;
         const name = line.slice(0, Math.max(equalsIndex, 0));
         if (name.trim() === "" || name.trimStart().startsWith("#")) return line;

@@ -59,7 +59,8 @@ export function writeFixAsOverlayPatch(fix: RenderedObjectFix, texts: TextsByPat
 
 /** Writes the changes as a patch, without checking whether something that runs later overrides it. */
 export function writeOverlayPatch(fix: OverlayChanges, texts: TextsByPath): PatchedFile | undefined {
-  const [overlay, patchHeader] = [findOverlayDocument(fix.build, texts), buildPatchHeader(fix)];
+  const overlay = findOverlayDocument(fix.build, texts);
+  const patchHeader = buildPatchHeader(fix);
   if (overlay === undefined || patchHeader === undefined) return undefined;
   return extendExistingPatch(fix, overlay, patchHeader, texts) ?? addPatchToKustomization(fix, overlay, patchHeader, texts);
 }

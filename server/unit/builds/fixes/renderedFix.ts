@@ -56,7 +56,8 @@ export function toRenderedObjectFix(
   documentIndex: number,
   edits: readonly TextEdit[],
 ): RenderedObjectFix | undefined {
-  const [yamlDocument, object] = [build.file.parts[documentIndex], build.rendering.objects[documentIndex]];
+  const yamlDocument = build.file.parts[documentIndex];
+  const object = build.rendering.objects[documentIndex];
   const snapshot = yamlDocument && analysis.getSnapshots(build.file, yamlDocument)[0];
   if (yamlDocument === undefined || object === undefined || snapshot === undefined) return undefined;
   const fixedValue = parseDocument(applyEdits(yamlDocument.text, shiftEdits(edits, -yamlDocument.start))).objects[0]?.value;

@@ -85,7 +85,8 @@ function listProposals(unit: RenderedUnit, snapshot: Snapshot, { path, cause, di
 
 /** The key path of a field that the manifest has, or would have in a map that it has. */
 function findKeys({ object, kind }: Snapshot, path: FieldPath): KeyPath | undefined {
-  const [parentKeys, lastElement] = [toKeyPath(object.value, path.slice(0, -1), kind.type), path.at(-1)];
+  const parentKeys = toKeyPath(object.value, path.slice(0, -1), kind.type);
+  const lastElement = path.at(-1);
   return lastElement?.kind === "field" && parentKeys !== undefined
     ? [...parentKeys, lastElement.name]
     : toKeyPath(object.value, path, kind.type);

@@ -30,7 +30,8 @@ export function locateHelmChartsEntryValues(
   // Don't edit a values file next to a Chart.yaml: it came with the chart, and the next pull replaces it.
   const editableValuesFile =
     valuesFileLocation && files.has(path.join(path.dirname(valuesFileLocation.file), "Chart.yaml")) ? undefined : valuesFileLocation;
-  const [inlineValues, mergeMode] = [valueAt(entry, "valuesInline"), stringAt(entry, "valuesMerge")];
+  const inlineValues = valueAt(entry, "valuesInline");
+  const mergeMode = stringAt(entry, "valuesMerge");
   const hasInlineValues = isMap(inlineValues) && inlineValues.size > 0;
   // With `valuesMerge: merge`, the values file and the chart's defaults take precedence over inline values.
   if (mergeMode === "merge" || (editableValuesFile !== undefined && !hasInlineValues)) return editableValuesFile;

@@ -67,7 +67,8 @@ function toChartValueEdit(fix: RenderedObjectFix, change: ValueChange): ChartVal
   const remainingKeys = change.keys.slice(depth);
   const firstListIndexPosition = remainingKeys.findIndex((key) => typeof key === "number");
   const nestedMapKeys = firstListIndexPosition < 0 ? remainingKeys : remainingKeys.slice(0, firstListIndexPosition);
-  const [valueKeys, value] = [[...keys, ...nestedMapKeys], valueAtKeyPath(newValue, nestedMapKeys) ?? null];
+  const valueKeys = [...keys, ...nestedMapKeys];
+  const value = valueAtKeyPath(newValue, nestedMapKeys) ?? null;
   if (!isList(value) || !source.chartValue.isChartDefault) return { keys: valueKeys, value, source };
   // Helm's `toYaml` sorts the keys, so their order is taken from the default as it is written.
   const defaults = parseYamlDocumentAt(fix.build.rendering.files.get(source.file) ?? "", source.value.start)?.value;

@@ -37,7 +37,8 @@ export function simulateEditedFile(
   const editedDocuments = splitDocuments(editedText);
   const indexesByDocument = new Map(file.parts.map((document, index) => [document, index]));
   return (object) => {
-    const [snapshot, edited] = [analysis.getSnapshot(object), editedDocuments[indexesByDocument.get(object.yamlDocument) ?? -1]];
+    const snapshot = analysis.getSnapshot(object);
+    const edited = editedDocuments[indexesByDocument.get(object.yamlDocument) ?? -1];
     if (snapshot === undefined || edited === undefined || editedDocuments.length !== file.parts.length) return undefined;
     const { text } = snapshot.document;
     const [editedSnapshot] =

@@ -13,7 +13,8 @@ import { type DefaultsContext, withDefaults } from "../../model/defaults.ts";
 /** Adds the defaults to both sides of a comparison. A default that is not known keeps its live value. */
 export function addClientDefaults(context: DefaultsContext, live: Value, expected: Value): Readonly<Record<"live" | "expected", Value>> {
   const { type } = context.kind;
-  const [normalizedLive, normalizedExpected] = [normalizeAsServerStores(live, null, type), normalizeAsServerStores(expected, null, type)];
+  const normalizedLive = normalizeAsServerStores(live, null, type);
+  const normalizedExpected = normalizeAsServerStores(expected, null, type);
   const defaultedLive = withDefaults(context, [], normalizedLive).value;
   const defaultedExpected = withDefaults(context, [], normalizedExpected, defaultedLive).value;
   return {
@@ -36,7 +37,8 @@ function withoutServerAdditions(
   const { zeroValuesByField } = getGoSerializationRules(type.type);
   const result = new Map<string, Value>();
   for (const [key, child] of defaulted) {
-    const [originalChild, zeroValue] = [original.get(key), zeroValuesByField.get(key)];
+    const originalChild = original.get(key);
+    const zeroValue = zeroValuesByField.get(key);
     if (originalChild === undefined) {
       const isTypeMeta = type.type.named?.endsWith(".PersistentVolumeClaim") === true && (key === "apiVersion" || key === "kind");
       if (!isTypeMeta && (keepsZeroValues || zeroValue === undefined || !equalValues(child, zeroValue))) result.set(key, child);

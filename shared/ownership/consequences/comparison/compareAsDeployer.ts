@@ -131,7 +131,8 @@ function patchLiveObject(
 
 function compareByMerge(inputs: ComparisonInputs): ComparedSides {
   const { snapshot } = inputs;
-  const [live, desired] = [normalizeSide(inputs, withoutManagedFields(inputs.live.object)), normalizeSide(inputs, inputs.desired)];
+  const live = normalizeSide(inputs, withoutManagedFields(inputs.live.object));
+  const desired = normalizeSide(inputs, inputs.desired);
   const problems = validate(desired, snapshot.kind.type, { allowDuplicates: false });
   if (problems.length > 0) return failBySchema(snapshot, printValidationProblems(problems));
   if (validate(live, snapshot.kind.type, { allowDuplicates: false }).length > 0)
@@ -189,7 +190,8 @@ function withClientDefaults(snapshot: Snapshot, live: Value, expected: Value): C
 function listDifferences(pair: FieldDifference, type: SchemaType | undefined): readonly FieldDifference[] {
   const { path, live, expected } = pair;
   if (live !== undefined && expected !== undefined && (live === expected || equalValues(live, expected))) return [];
-  const [liveChildren, expectedChildren] = [indexChildren(live, type), indexChildren(expected, type)];
+  const liveChildren = indexChildren(live, type);
+  const expectedChildren = indexChildren(expected, type);
   const isByIndex = [...liveChildren.values(), ...expectedChildren.values()].some(({ element }) => element.kind === "index");
   const haveSameShape =
     (isMap(live) && isMap(expected)) || (isList(live) && isList(expected) && (!isByIndex || live.length === expected.length));

@@ -36,7 +36,8 @@ export function remarshal(object: Value, type: SchemaType): Value {
 
 /** Evens out what a kind can write in two ways. */
 export function normalizeKind(object: Value): Value {
-  const [apiVersion, kind] = [stringAt(object, "apiVersion") ?? "", stringAt(object, "kind")];
+  const apiVersion = stringAt(object, "apiVersion") ?? "";
+  const kind = stringAt(object, "kind");
   if (apiVersion === "v1" && kind === "Secret") return convertMaskedStringData(object);
   const rules = valueAt(object, "rules");
   const hasEmptyRules = apiVersion.startsWith("rbac.authorization.k8s.io/") && isList(rules) && rules.length === 0;

@@ -59,7 +59,8 @@ export function gatherApplierEvidence(
   const measureOverlap = (fields: FieldSet): ManifestOverlap => {
     const sharedFields = findOwnedLeaves(fields, manifestLeaves, isSchemaDeduced);
     const fieldsNotInManifest = isSchemaDeduced ? recursiveDifference(fields, manifestLeaves) : difference(fields, manifestLeaves);
-    const [fieldCount, notInManifestCount] = [size(fields), size(fieldsNotInManifest)];
+    const fieldCount = size(fields);
+    const notInManifestCount = size(fieldsNotInManifest);
     return {
       sharedFields,
       fractionOfManifest: divideOrZero(size(sharedFields), manifestLeafCount),

@@ -88,7 +88,8 @@ function weighEvidence(
 /** Whether the applier's record of the object is still that of its creation, which no ignore rule touches. */
 function isAsCreated(snapshot: Snapshot, { object, managedFields }: LiveObject): boolean {
   if (isSimulated(snapshot.live)) return true;
-  const [createdAt, { applier }] = [stringAt(object, "metadata", "creationTimestamp"), snapshot];
+  const createdAt = stringAt(object, "metadata", "creationTimestamp");
+  const { applier } = snapshot;
   const ownEntries = managedFields.filter((entry) => isEntryOfApplier(snapshot, entry));
   const keepsManifest = applier.decided && applier.with === "client-side" && ownEntries.length > 0;
   return keepsManifest && createdAt !== undefined && ownEntries.every(({ time }) => time === createdAt);

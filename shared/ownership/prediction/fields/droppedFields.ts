@@ -49,7 +49,8 @@ export const findDroppedFields: (snapshot: Snapshot) => DroppedFields = memoize(
   if (paths.length === 0 || isPartialManifest(snapshot)) return noDroppedFields;
   const predictedObject = predictObjectAfterApply(snapshot);
   if (predictedObject === undefined) return noDroppedFields;
-  const [objectAfterApply, ownEntry] = [mergeStringDataIntoData(predictedObject), findAppliersManagedFieldsEntry(snapshot)];
+  const objectAfterApply = mergeStringDataIntoData(predictedObject);
+  const ownEntry = findAppliersManagedFieldsEntry(snapshot);
 
   const removedByPath = new Map<string, RemovedField>();
   const keptByPath = new Map<string, FieldKeptByOtherOwners>();

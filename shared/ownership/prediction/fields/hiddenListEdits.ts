@@ -85,7 +85,8 @@ function countEdits(changes: readonly Change[]): number {
   return changes.filter(({ kind }) => kind !== "addedField").length;
 }
 
-const [maxItems, maxSelectors] = [500, 3];
+const maxItems = 500;
+const maxSelectors = 3;
 
 /** A rule that misses one of the changes would not hold. */
 function selectPaths(changedPaths: readonly (string | undefined)[]): readonly string[] {

@@ -22,7 +22,9 @@ export function findErasedLiveValues(context: DefaultsContext, objectAfter: Valu
     if (sent === live) return;
     if (isMap(sent) && isMap(live)) {
       for (const [key, liveChild] of live) {
-        const [childPath, childAfter, childType] = [[...path, field(key)], sent.get(key) ?? null, getFieldType(type, key)];
+        const childPath = [...path, field(key)];
+        const childAfter = sent.get(key) ?? null;
+        const childType = getFieldType(type, key);
         if (isRecursivelyEmpty(liveChild) || childType === undefined) continue;
         if (childAfter !== null) yield* walk(childPath, childAfter, liveChild, childType);
         else if (findServerDefault(context, childPath, sent) === "none") yield { path: childPath, live: liveChild, sent: undefined };

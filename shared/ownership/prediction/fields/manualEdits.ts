@@ -48,7 +48,8 @@ export const findManualEdits: (snapshot: Snapshot) => readonly ManualEdit[] = me
 function findChangedValue(snapshot: Snapshot, live: LiveObject, owner: ManagedFieldsEntry, leaf: FieldPath): ManualEdit | undefined {
   const { object, kind } = snapshot;
   if (isDeployerMetadata(leaf) || isBookkeepingField(leaf)) return undefined;
-  const [liveValue, sentValue] = [valueAtPath(live.object, leaf, kind.type), findSentValue(snapshot, leaf)];
+  const liveValue = valueAtPath(live.object, leaf, kind.type);
+  const sentValue = findSentValue(snapshot, leaf);
   if (liveValue === undefined || sentValue === undefined || mayResolveToLiveValue(object, leaf, kind.type, liveValue)) return undefined;
   const isEquivalent = equalValues(liveValue, sentValue) || findNotationDifferences(snapshot, leaf, liveValue, sentValue) !== undefined;
   return isEquivalent || isMap(sentValue) !== isMap(liveValue) ? undefined : { path: leaf, owner, live: liveValue, sent: sentValue };

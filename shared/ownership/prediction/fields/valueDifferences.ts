@@ -28,7 +28,8 @@ export function* splitDifference(
       ? hasChildren(before ?? after) && path.at(-1)?.kind === "field" && splitsOneSided(path)
       : (isMap(before) && isMap(after)) || (isList(before) && isList(after));
   if (!isSplit || isOwnedAsWhole(before ?? after, type)) return yield { path, before, after };
-  const [childrenBefore, childrenAfter] = [indexChildren(before, type), indexChildren(after, type)];
+  const childrenBefore = indexChildren(before, type);
+  const childrenAfter = indexChildren(after, type);
   for (const [key, child] of new Map([...childrenBefore, ...childrenAfter])) {
     const difference = { path: [...path, child.element], before: childrenBefore.get(key)?.value, after: childrenAfter.get(key)?.value };
     yield* splitDifference(difference, child.type, splitsOneSided);

@@ -213,7 +213,8 @@ export function pairItems(
   };
   pairWhere((item, other) => equalValues(item, other));
   pairWhere((item, other) => isSubsetOf(item, other));
-  const [ids, otherIds] = [items.map(identifyItem), others.map(identifyItem)];
+  const ids = items.map(identifyItem);
+  const otherIds = others.map(identifyItem);
   pairWhere((item, _, index, otherIndex) => ids[index] === otherIds[otherIndex] && mayPairByIdentity(item));
   return pairs;
 }

@@ -23,7 +23,8 @@ interface Charge {
 /** Admission goes by a quota's status, which its controller copies from the spec. */
 type QuotaSection = "spec" | "status";
 
-const [storageResource, oneObject] = ["requests.storage", 1000];
+const storageResource = "requests.storage";
+const oneObject = 1000;
 
 function listClaimCharges(claim: PodField): readonly Charge[] {
   const size = getPodField(claim, "spec", "resources", "requests", "storage");

@@ -75,7 +75,8 @@ function toPod(spec: PodField, containers: readonly Consumer[]): Consumer {
     },
     getAmount(side, resource) {
       const amounts = containers.map((container) => container.getAmount(side, resource));
-      let [running, peak] = [0, 0];
+      let running = 0;
+      let peak = 0;
       for (const [index, amount = 0] of amounts.entries()) {
         peak = Math.max(peak, running + amount);
         if (index >= initContainers.length || stringAt(initContainers[index], "restartPolicy") === "Always") running += amount;
@@ -174,7 +175,8 @@ function checkQuota(policy: Value, pod: Consumer, containers: readonly Consumer[
   const excesses = bounds
     .filter(({ amount, hard }) => amount * replicas > hard)
     .map(({ side, resource, hard, amount }): PodViolation => {
-      const [admittedCount, bound] = [Math.floor(hard / amount), formatAmount(hard, resource)];
+      const admittedCount = Math.floor(hard / amount);
+      const bound = formatAmount(hard, resource);
       const need = `${bound} of ${side}.${resource} in all, and each pod needs ${formatAmount(amount, resource)}`;
       const remedy = resource === "pods" ? "Raise the quota" : `Lower ${side}.${resource}, or raise the quota`;
       const reason = `${name} allows ${resource === "pods" ? `${bound} pods` : need}`;

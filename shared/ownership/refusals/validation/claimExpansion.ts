@@ -34,7 +34,8 @@ export function findDoubtfulClaimGrowth(snapshot: Snapshot): ClaimGrowth | undef
   const { object, live, storageClass = "unread", policy, applier } = snapshot;
   if (object.kind !== "PersistentVolumeClaim" || storageClass === "expands" || !applier.decided || snapshot.kind.schemaSource === "deduced")
     return undefined;
-  const [claim, claimAfter] = [getUpToDateLiveObject(live), predictObjectAfterApply(snapshot)];
+  const claim = getUpToDateLiveObject(live);
+  const claimAfter = predictObjectAfterApply(snapshot);
   const className = findClassOfGrowingClaim(claimAfter, claim);
   // Validation comes first, and a deployer that answers it with a new claim expands nothing.
   if (className === undefined || policy?.recreation?.recreatesOnEveryApply || findImmutableFieldChanges(snapshot).length > 0)

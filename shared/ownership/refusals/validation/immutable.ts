@@ -59,7 +59,8 @@ export const findImmutableFieldChanges: (snapshot: Snapshot) => readonly Immutab
 
 /** Whether the server stores the same value without the field: Go writes its zero value, or a Pod keeps its pod-level resources. */
 function survivesRemoval({ object, kind }: Snapshot, path: FieldPath, live: Value): boolean {
-  const [lastElement, parentType] = [path.at(-1), typeAtPath(kind.type, path.slice(0, -1))];
+  const lastElement = path.at(-1);
+  const parentType = typeAtPath(kind.type, path.slice(0, -1));
   if (lastElement?.kind !== "field" || parentType === undefined) return false;
   if (object.kind === "Pod" && printPath(path) === ".spec.resources") return true;
   return getGoSerializationRules(parentType.type).zeroValuesByField.get(lastElement.name) === live;
@@ -240,7 +241,9 @@ function findChangesAtImmutablePath(
       findChangesAtImmutablePath(entry, remainingSteps, pair.path, pair.sent, pair.live, pair.type),
     );
   const name = step.slice(1);
-  const [sentChild, liveChild, childType] = [valueAt(sentValue, name), valueAt(liveValue, name), getFieldType(type, name)];
+  const sentChild = valueAt(sentValue, name);
+  const liveChild = valueAt(liveValue, name);
+  const childType = getFieldType(type, name);
   if (sentChild === undefined || sentChild === null || childType === undefined) return [];
   const path = [...currentPath, field(name)];
   if (liveChild !== undefined) return findChangesAtImmutablePath(entry, remainingSteps, path, sentChild, liveChild, childType);
@@ -279,7 +282,9 @@ function findCrdImmutableChanges({ object, kind, live }: WrittenAndLiveObject): 
       return;
     for (const rule of type.type.frozen ?? []) {
       const rulePath = fieldPath(...rule.at);
-      const [sent, old, ruleType] = [valueAt(sentValue, ...rule.at), valueAt(liveValue, ...rule.at), typeAtPath(type, rulePath)];
+      const sent = valueAt(sentValue, ...rule.at);
+      const old = valueAt(liveValue, ...rule.at);
+      const ruleType = typeAtPath(type, rulePath);
       if (sent === undefined || sent === null || old === undefined || ruleType === undefined) continue;
       const difference = findFirstDifference([...path, ...rulePath], sent, old, ruleType);
       if (difference !== undefined) violations.push({ ...difference, ...toImmutabilityConstraint(path, rule) });

@@ -63,7 +63,8 @@ function* validateRbacRuleResources(node: FieldUnderValidation, value: ValueMap)
 function createSelectorValuesValidator(extraOperators: readonly string[]): StructValidator {
   const operators = ["In", "NotIn", "Exists", "DoesNotExist", ...extraOperators];
   return function* (node, value) {
-    const [operator, values] = [value.get("operator"), value.get("values") ?? []];
+    const operator = value.get("operator");
+    const values = value.get("values") ?? [];
     if (typeof operator !== "string" || operator === "" || !isList(values)) return;
     if (!operators.includes(operator)) {
       const serverError = `Invalid value: ${quoteAsGo(operator)}: not a valid selector operator`;
@@ -199,7 +200,8 @@ const podSecurityLevels = ["privileged", "baseline", "restricted"];
 
 /** Validates the labels of an object or pod template. */
 export function* validateLabels(node: FieldUnderValidation, value: ValueMap): Iterable<InvalidField> {
-  const [labels, liveLabels] = [value.get("labels"), valueAt(node.live ?? null, "labels") ?? null];
+  const labels = value.get("labels");
+  const liveLabels = valueAt(node.live ?? null, "labels") ?? null;
   for (const [label, labelValue] of isMap(labels) ? labels : []) {
     if (typeof labelValue !== "string" || labelValue === valueAt(liveLabels, label)) continue;
     const isTooLong = labelValue.length > 63;

@@ -19,7 +19,8 @@ export function* validateDaemonSetStrategy(node: FieldUnderValidation, strategy:
   const update = findRollingUpdate(node, strategy);
   if (update === undefined) return;
   const { maxSurge, maxUnavailable } = update;
-  const [surge, unavailable] = [parseCountOrPercentage(maxSurge), parseCountOrPercentage(maxUnavailable)];
+  const surge = parseCountOrPercentage(maxSurge);
+  const unavailable = parseCountOrPercentage(maxUnavailable);
   if (surge === 0 && unavailable === 0) {
     const serverError = "Required value: cannot be 0 when maxSurge is 0";
     yield createNotAllowedError(update.node, "maxUnavailable", {

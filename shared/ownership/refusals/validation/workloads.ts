@@ -69,7 +69,8 @@ function* validateSelectorMatchesTemplate(node: FieldUnderValidation, value: Val
 
 /** A container's resource requests must not exceed its limits. */
 function* validateRequestsWithinLimits(node: FieldUnderValidation, value: ValueMap): Iterable<InvalidField> {
-  const [requests, limits] = [valueAt(value, "resources", "requests"), valueAt(value, "resources", "limits") ?? null];
+  const requests = valueAt(value, "resources", "requests");
+  const limits = valueAt(value, "resources", "limits") ?? null;
   for (const [resource, quantity] of isMap(requests) ? requests : []) {
     const limit = valueAt(limits, resource);
     if (limit === undefined || (compareQuantities(String(quantity), String(limit)) ?? 0) <= 0) continue;
@@ -124,7 +125,8 @@ function createRestartPolicyValidator(allowedPolicies: readonly string[]): Struc
 }
 
 function* validateHpaReplicaRange(node: FieldUnderValidation, value: ValueMap): Iterable<InvalidField> {
-  const [min, max] = [value.get("minReplicas"), value.get("maxReplicas")];
+  const min = value.get("minReplicas");
+  const max = value.get("maxReplicas");
   if (typeof min !== "number" || typeof max !== "number" || max === 0 || min <= max) return;
   const serverError = `Invalid value: ${max}: must be greater than or equal to \`minReplicas\``;
   yield createNotAllowedError(node, "maxReplicas", { value: max, keyword: "minimum", bound: min, serverError });

@@ -51,7 +51,8 @@ export const sourceSetups: readonly Step[] = [
     declareApplication(draft, "vendor", { source: { repoURL, path: "deploy" } });
   }),
   defineSetup("submodule", 1, (draft) => {
-    const [url, files] = [toRepositoryUrl(`${draft.id}-common`), { "shared.yaml": printYaml(createConfigMap("shared")) }];
+    const url = toRepositoryUrl(`${draft.id}-common`);
+    const files = { "shared.yaml": printYaml(createConfigMap("shared")) };
     draft.argo.otherRepositories[url] = files;
     draft.argo.submodules["platform/common"] = hashCommit(files);
     draft.argo.files[".gitmodules"] = `[submodule "common"]\n\tpath = platform/common\n\turl = ${url}\n`;

@@ -67,7 +67,8 @@ function readLive({ live }: Snapshot): ObjectWithManagedFields {
 }
 
 function write(snapshot: Snapshot, path: FieldPath, value: Value, manager: string, subresource = ""): Snapshot {
-  const [live, { type, resetFields }] = [readLive(snapshot), snapshot.kind];
+  const live = readLive(snapshot);
+  const { type, resetFields } = snapshot.kind;
   const object = withValueAtKeyPath(live.object, toKeyPath(live.object, path, type) ?? [], value);
   return withLive(snapshot, { object, managedFields: predictUpdate({ live, object, type, manager, subresource, resetFields }) });
 }

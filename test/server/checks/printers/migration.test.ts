@@ -7,7 +7,8 @@ function diffOf(source: string): string {
   const [snapshot] = readFixture(source).snapshots;
   const documents = snapshot && buildMigrationDiff(snapshot);
   if (documents === undefined || "problem" in documents) return documents?.problem ?? "no object";
-  const [before, after] = [documents.before.split("\n"), documents.after.split("\n")];
+  const before = documents.before.split("\n");
+  const after = documents.after.split("\n");
   const added = after.filter((line) => !before.includes(line));
   return [...added.map((line) => `+${line}`), ...before.map((line) => (after.includes(line) ? ` ${line}` : `-${line}`))].join("\n");
 }

@@ -50,20 +50,16 @@ const statefulSet = (claim: string, policy: string, more = ""): string =>
   `spec:${more}\n  persistentVolumeClaimRetentionPolicy: {${policy}: Delete}\n  volumeClaimTemplates: [{metadata: {name: ${claim}}}]`;
 
 test("a deployer's force is not advised where deleting takes the claims along", () => {
-  const [manifest, live] = [
-    statefulSet("data", "whenDeleted", "\n  serviceName: b"),
-    statefulSet("data", "whenDeleted", " # @setup\n  serviceName: a"),
-  ];
+  const manifest = statefulSet("data", "whenDeleted", "\n  serviceName: b");
+  const live = statefulSet("data", "whenDeleted", " # @setup\n  serviceName: a");
   const advice = adviceFor("manager=kustomize-controller", `kind: StatefulSet\n${manifest}`, live);
   expect(advice).toContain("--cascade=orphan");
   expect(advice).not.toContain("force");
 });
 
 test("recreating is not advised where the file's replica count would delete claims", () => {
-  const [manifest, live] = [
-    statefulSet("data", "whenScaled", "\n  serviceName: b"),
-    statefulSet("data", "whenScaled", " # @setup\n  serviceName: a\n  replicas: 3"),
-  ];
+  const manifest = statefulSet("data", "whenScaled", "\n  serviceName: b");
+  const live = statefulSet("data", "whenScaled", " # @setup\n  serviceName: a\n  replicas: 3");
   const advice = adviceFor("manager=ci", `kind: StatefulSet\n${manifest}`, live);
   expect(advice).toMatch(/^Keep the live value, or set replicas: 3/m);
   expect(advice).not.toContain("`");

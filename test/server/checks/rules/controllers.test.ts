@@ -166,7 +166,8 @@ spec:
   );
 }
 
-const [deployed, edited] = [createRoutes(100, "5s"), createRoutes(100, "9s")];
+const deployed = createRoutes(100, "5s");
+const edited = createRoutes(100, "9s");
 const narrowerRule = "in managedFieldsManagers with jqPathExpressions: ['.spec.http[].route[].weight']";
 
 test.each<[string, object, readonly object[], string, readonly RegExp[]]>([

@@ -192,7 +192,9 @@ metadata:
 
   const env = (...items: string[]): string =>
     `kind: Pod\nspec:\n  containers:\n    - name: a\n      env:\n${items.map((item) => `        - ${item}\n`).join("")}`;
-  const [one, two, other] = ["{name: A, value: one}", "{name: A, value: two} # newer", "{name: B}"];
+  const one = "{name: A, value: one}";
+  const two = "{name: A, value: two} # newer";
+  const other = "{name: B}";
 
   test("the fix removes the earlier env variable, since the last one wins", () => {
     const fixture = `\n//- manifest\n${env(one, other, two)}`;

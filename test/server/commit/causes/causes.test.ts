@@ -19,7 +19,9 @@ const liveFile = path.join(folder, "live.json");
 const argo: Tree = Object.fromEntries(
   globSync("**/*.yaml", { cwd: folder }).map((name) => [name.replaceAll("\\", "/"), readFileSync(path.join(folder, name), "utf8")]),
 );
-const [againstBase, sinceBase, againstLive] = ["--base main", `--changed-since main --live ${liveFile}`, `--live ${liveFile}`];
+const againstBase = "--base main";
+const sinceBase = `--changed-since main --live ${liveFile}`;
+const againstLive = `--live ${liveFile}`;
 
 function checkAfter(tree: Tree, change: Change, flags: string) {
   const { root, write, git } = repositoryWith(tree);

@@ -8,7 +8,9 @@ function revert(formerText: string, text: string, index = 0, file = "a.yaml"): s
   return edit && revertEdit(edit, formerText, text);
 }
 
-const [a, b, c] = ["kind: A\nv: 1\n", "# The data\nkind: B\nv: 2\n", "kind: C\nv: 3\n"];
+const a = "kind: A\nv: 1\n";
+const b = "# The data\nkind: B\nv: 2\n";
+const c = "kind: C\nv: 3\n";
 
 test.each([
   ["a changed value", "a: 'x' # why\n", "a: z # why\n"],

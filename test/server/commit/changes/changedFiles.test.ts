@@ -481,7 +481,8 @@ describe("against a cluster, an object whose rendering differs", () => {
       await cli("check -f apps --live live.yaml --changed-since HEAD --field-manager kustomize-controller -o markdown", { cwd: root })
     ).stdout;
   }
-  const [former, current] = [configMap({ mode: "a" }), configMap({ mode: "b" })];
+  const former = configMap({ mode: "a" });
+  const current = configMap({ mode: "b" });
 
   test("is named if the cluster has the edit already", async () =>
     expect(await check(former, current, appliedByFlux(current, "apps"))).toContain(

@@ -9,7 +9,8 @@ const settings = (name: string, mode = "fast"): string => printObjects({ ...conf
 
 describe("a file of a catalog", () => {
   const catalog = { "catalog/a.yaml": settings("a"), "catalog/b.yaml": settings("b"), "catalog/c.yaml": settings("c") };
-  const [onlyA, both] = [list("../catalog/a.yaml"), list("../catalog/a.yaml", "../catalog/b.yaml")];
+  const onlyA = list("../catalog/a.yaml");
+  const both = list("../catalog/a.yaml", "../catalog/b.yaml");
   const flux = { ...catalog, "cluster/apps.yaml": toYaml(fluxKustomization("apps", "./prod")) };
 
   test("that is now listed is only created", async () => {

@@ -97,7 +97,8 @@ describe("a Flux Kustomization that nothing lists any more", () => {
   });
 
   test("is new if its entry was restored while its parent did not build", async () => {
-    const [broken, mended] = [list("other.yaml", "shop/ks.yaml", "typo.yaml"), list("other.yaml", "shop/ks.yaml")];
+    const broken = list("other.yaml", "shop/ks.yaml", "typo.yaml");
+    const mended = list("other.yaml", "shop/ks.yaml");
     const lines = await plan(createHistory(disabled, { "apps/kustomization.yaml": broken }, { "apps/kustomization.yaml": mended }));
     expect(new Set(lines)).toEqual(
       new Set(["create ConfigMap settings", "create Kustomization shop", "create PersistentVolumeClaim data"]),

@@ -92,7 +92,8 @@ describe("a Kustomization that drops a component, whose claim moves into its fol
   });
 
   test("may prune it if the same commit gives its source a new tag", async () => {
-    const [before, after] = [createFiles("workloads", true, { tag: "v1.0.0" }), createFiles("workloads", false, { tag: "v2.0.0" })];
+    const before = createFiles("workloads", true, { tag: "v1.0.0" });
+    const after = createFiles("workloads", false, { tag: "v2.0.0" });
     expect(await checkChange(before, after)).toEqual([warning]);
   });
 

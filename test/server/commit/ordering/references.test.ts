@@ -119,7 +119,8 @@ test("a renamed generator breaks its references, and an edited one does not", as
 });
 
 describe("without a cluster", () => {
-  const [web, keyUser] = [deployment(fromConfigMap("settings")), deployment(fromKey("settings", "level"))];
+  const web = deployment(fromConfigMap("settings"));
+  const keyUser = deployment(fromKey("settings", "level"));
   test.each<[string, object[], object[], RegExp | undefined]>([
     [
       "a renamed ConfigMap",
@@ -266,7 +267,8 @@ describe("without a cluster", () => {
     ["", []],
     ["PruneLast=true", [expect.stringMatching(/^error .*still has node port 30080/)]],
   ])("Argo CD prunes first, unless told otherwise: %s", async (option, expected) => {
-    const [before, after] = [service("a", { nodePort: 30080 }), service("b", { nodePort: 30080 })];
+    const before = service("a", { nodePort: 30080 });
+    const after = service("b", { nodePort: 30080 });
     expect(await checkChange([before], [after], { "cluster/app.yaml": application(option) })).toEqual(expected);
   });
 });

@@ -20,7 +20,8 @@ import { startSession } from "../../../support/session.ts";
 const folder = (files: Readonly<Record<string, string>>): string => folderWith({ ".git/HEAD": "", ...files }).root;
 
 describe("a destination", () => {
-  const [dev, prod] = [application("dev", "envs/dev"), application("prod", "envs/prod", { name: "prod-eu" })];
+  const dev = application("dev", "envs/dev");
+  const prod = application("prod", "envs/prod", { name: "prod-eu" });
   const files = {
     "argo/apps.yaml": toYaml(dev, prod),
     "envs/dev/data.yaml": toYaml(claim("dev")),
@@ -211,7 +212,8 @@ test("folders of plain manifests, and Applications of another Argo CD, are told 
   const envs = { "envs/dev/a.yaml": toYaml(claim("dev")), "envs/prod/b.yaml": toYaml(claim("prod")) };
   const plain = await checkEnvironments(folder(envs), "-R -f .", { objects: [applied(claim("dev"))] });
   expect(plain.units).toEqual(["envs/dev/a.yaml: unchanged", "envs/prod/b.yaml: other-target"]);
-  const [dev, prod] = [application("dev", "envs/dev"), application("prod", "envs/prod")];
+  const dev = application("dev", "envs/dev");
+  const prod = application("prod", "envs/prod");
   const root = folder({ ...envs, "argo/dev/app.yaml": toYaml(dev), "argo/prod/app.yaml": toYaml(prod) });
   const argo = await checkEnvironments(root, "-R -f .", { objects: [applied(dev), applied(claim("dev"), "dev")] });
   expect(argo.units).toEqual(expect.arrayContaining(["dev: unchanged", "prod: other-target"]));

@@ -65,7 +65,8 @@ describe("a Job with another image", () => {
     ["may be gone after its TTL", underFlux, "ttlSecondsAfterFinished: 60, ", "warning"],
     ["still exists under Flux", underFlux, "", "error"],
   ])("%s", async (_, files, ttl, severity) => {
-    const [before, change] = [{ ...files, "app/job.yaml": job("old", ttl) }, { "app/job.yaml": job("new", ttl) }];
+    const before = { ...files, "app/job.yaml": job("old", ttl) };
+    const change = { "app/job.yaml": job("new", ttl) };
     expect(await planAfter(before, change)).toContain(`${severity} immutable-field`);
     const { code, stdout } = await runAfter(before, change, "check -R -f .");
     expect([code, stdout.includes("will fail")]).toEqual(severity === "error" ? [1, true] : [0, false]);

@@ -51,7 +51,8 @@ const files = { "db/account.yaml": account, "db/claim.yaml": toYaml(claim("fast"
 const built = { ...files, "db/kustomization.yaml": "resources: [account.yaml, claim.yaml]\n" };
 const broken = list("account", "claim", "typo");
 const mendedWithoutClaim = { ...list("account"), "db/claim.yaml": undefined };
-const [flux, argo] = [toYaml(fluxKustomization("db", "./db")), toYaml(application("db", "db"))];
+const flux = toYaml(fluxKustomization("db", "./db"));
+const argo = toYaml(application("db", "db"));
 const lostClaim = "db: delete PersistentVolumeClaim data";
 const lfsPointer = `version https://git-lfs.github.com/spec/v1\noid sha256:${"0".repeat(64)}\nsize 200\n`;
 
@@ -119,7 +120,8 @@ describe("the search for the last commit that built", () => {
       "chart/templates/account.yaml": account,
       "chart/templates/claim.yaml": files["db/claim.yaml"],
     };
-    const [mend, flags] = [{ ...values("None"), "chart/templates/claim.yaml": undefined }, "--helm chart --release db -n shop"];
+    const mend = { ...values("None"), "chart/templates/claim.yaml": undefined };
+    const flags = "--helm chart --release db -n shop";
     expect(await plan(createHistory({ ...chart, ...values("None") }, values("Typo"), mend), flags)).toEqual([lostClaim]);
     expect(await plan(createHistory({ ...chart, ...values("Typo") }, mend), flags)).toEqual([
       "db: deletions were not checked: db could not be rendered in the base",
@@ -189,7 +191,8 @@ describe("a parent", () => {
     const open = (properties: object) => ({ type: "object", "x-kubernetes-preserve-unknown-fields": true, properties });
     const substitute = { type: "object", additionalProperties: { type: "string" } };
     const schema = { openAPIV3Schema: open({ spec: open({ postBuild: open({ substitute }) }) }) };
-    const [group, names] = ["kustomize.toolkit.fluxcd.io", { kind: "Kustomization", plural: "kustomizations" }];
+    const group = "kustomize.toolkit.fluxcd.io";
+    const names = { kind: "Kustomization", plural: "kustomizations" };
     const crd = toYaml({
       apiVersion: "apiextensions.k8s.io/v1",
       kind: "CustomResourceDefinition",

@@ -91,7 +91,8 @@ test("nothing is requested or run before the user connects or after they disconn
 });
 
 test("a repository's kubeconfig that imitates a context of the user's gets nothing run, sent or read", async () => {
-  const [own, proxy] = [await startCluster({ tls: true }), await startApiServer()];
+  const own = await startCluster({ tls: true });
+  const proxy = await startApiServer();
   toClose.push(() => proxy.close());
   const { user, command, trace } = program();
   const imitated = { "insecure-skip-tls-verify": true };
@@ -128,7 +129,8 @@ test("a repository's kubeconfig that imitates a context of the user's gets nothi
 });
 
 test("a remembered connection is used at startup, but not for the same context on another server", async () => {
-  const [one, other] = [await startCluster(), await startCluster()];
+  const one = await startCluster();
+  const other = await startCluster();
   const kubeconfig = one.kubeconfig();
   const first = await startEditor({ settings: { cluster: { kubeconfig } }, connected: [] });
   await first.open(uri, manifest);
@@ -146,7 +148,8 @@ test("a remembered connection is used at startup, but not for the same context o
 });
 
 test("a changed current-context is noticed and needs its own consent", async () => {
-  const [one, other] = [await startCluster(), await startCluster()];
+  const one = await startCluster();
+  const other = await startCluster();
   const kubeconfig = one.kubeconfig();
   const editor = await startEditor({ settings: { cluster: { kubeconfig } }, connected: [] });
   await editor.open(uri, manifest);
@@ -185,7 +188,8 @@ test("in an untrusted workspace neither settings nor path rules select a cluster
 });
 
 test("workspace folders use their own clusters, and an added folder's settings are requested", async () => {
-  const [one, two] = [await startCluster(), await startCluster()];
+  const one = await startCluster();
+  const two = await startCluster();
   const { root } = folderWith();
   const folder = (name: string): string => pathToFileURL(path.join(root, name)).href;
   const settingsOf = (server: ApiServer, manager: string) => ({
@@ -213,7 +217,8 @@ test(".field-ownership.yaml is validated while typing, and takes effect when sav
   const at = (name: string): string => pathToFileURL(path.join(root, name)).href;
   const settings = { live: { files: ["live/**"] }, cluster: { connect: "off" } };
   const editor = await startEditor({ settings, folderUri: pathToFileURL(root).href });
-  const [file, rules] = [at("web.yaml"), at(".field-ownership.yaml")];
+  const file = at("web.yaml");
+  const rules = at(".field-ownership.yaml");
   await editor.open(file, manifest);
   await untilStatus(editor, `1 apply conflict · ${path.join("live", "web.json")}`, file);
   await editor.open(rules, "paths:\n- path: web.yaml\n  manger: team-rules\n");

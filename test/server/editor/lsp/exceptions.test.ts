@@ -13,7 +13,9 @@ import { createKustomizationUnit } from "../../../../server/repository/catalog/u
 const crash = (): Promise<never> => Promise.reject(new RangeError("planted-secret"));
 
 test("the editor gets a diagnostic, a status and a lens that say so", async () => {
-  const [sendDiagnostics, sendNotification, error] = [vi.fn(), vi.fn(), vi.fn()];
+  const sendDiagnostics = vi.fn();
+  const sendNotification = vi.fn();
+  const error = vi.fn();
   const connection = { sendDiagnostics, sendNotification, console: { error } } as unknown as Connection;
   const documents = new Map([["a.yaml", TextDocument.create("a.yaml", "yaml", 1, "")]]);
   const session = { getDiagnostics: crash, getStatus: crash, getLenses: crash } as unknown as Session;
@@ -29,7 +31,8 @@ test("the editor gets a diagnostic, a status and a lens that say so", async () =
 });
 
 test("an included overlay whose check throws is a gap", async () => {
-  const [unit, includer] = [createKustomizationUnit("/repo/prod", ["/repo"]), createKustomizationUnit("/repo/all", ["/repo"])];
+  const unit = createKustomizationUnit("/repo/prod", ["/repo"]);
+  const includer = createKustomizationUnit("/repo/all", ["/repo"]);
   const overlay = { folder: "/repo/prod", isEnvironment: true, isPassedOn: false, isRenamed: true, choosesIdentity: true };
   const crashingPlanner = { render: crash } as unknown as Planner;
   const selections = await confirmInnerOverlays(crashingPlanner, [

@@ -14,7 +14,8 @@ import {
 import { startWorkspace } from "../../../support/workspace.ts";
 
 const manager = "evil\u202e\u0007\ninjected: 1";
-const [inCluster, inFile] = ["planted-live", "planted-file"];
+const inCluster = "planted-live";
+const inFile = "planted-file";
 const secret = { apiVersion: "v1", kind: "Secret", metadata: { name: "s", namespace: "shop" } };
 const entry = { manager, operation: "Update", apiVersion: "v1", fieldsType: "FieldsV1", fieldsV1: { "f:data": { "f:a": {}, "f:b": {} } } };
 const live = { ...secret, metadata: { ...secret.metadata, managedFields: [entry] }, data: { a: btoa(inCluster), b: btoa(inCluster) } };

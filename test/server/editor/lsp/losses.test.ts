@@ -24,12 +24,11 @@ const argo = readFiles(path.join(import.meta.dirname, "../../../data/losses/argo
 const [release, base, overlay] = ["queue/release", "ledger/base/kustomization", "ledger/prod/kustomization"].map(
   (name) => `flux/apps/${name}.yaml`,
 ) as [string, string, string];
-const [claim, backups, ledger] = [
-  "flux/apps/ledger/base/claim.yaml",
-  "flux/apps/ledger/prod/backups.yaml",
-  "flux/clusters/prod/ledger.yaml",
-];
-const [application, uploads] = ["argo/apps/forum.yaml", "argo/src/forum/uploads.yaml"];
+const claim = "flux/apps/ledger/base/claim.yaml";
+const backups = "flux/apps/ledger/prod/backups.yaml";
+const ledger = "flux/clusters/prod/ledger.yaml";
+const application = "argo/apps/forum.yaml";
+const uploads = "argo/src/forum/uploads.yaml";
 const newReleaseName: Change = { [release]: ["releaseName: queue", "releaseName: broker"] };
 
 beforeEach(() => void vi.stubEnv("PATH", [pathWithHelm(), process.env.PATH].join(path.delimiter)));

@@ -117,7 +117,8 @@ interface Model {
 
 async function expectWeb({ editor, uriOf, getLenses, getSquiggles }: EditedRepository, model: Model): Promise<void> {
   const { saved, typed, isUp, context } = model;
-  const [status, lenses] = [editor.statuses.get(uriOf("web.yaml")), await getLenses("web.yaml")];
+  const status = editor.statuses.get(uriOf("web.yaml"));
+  const lenses = await getLenses("web.yaml");
   const isSaved = printWeb(saved) === printWeb(typed);
   expect(await getSquiggles("web.yaml")).toEqual(typed.isBroken && isSaved ? [expect.stringMatching(/^13: Apply will fail: line 13/)] : []);
   if (typed.isBroken && isSaved) {

@@ -194,7 +194,8 @@ async function expectAgreement(workspace: EditedRepository, models: readonly Fil
     expect(listed).toEqual([]);
     expect(await getSquiggles(file)).toEqual(conflicts);
     const verdict = { fail: /will fail/, update: /would change 1 field/, unchanged: /change nothing|No change|is unchanged/ }[action];
-    const [uri, position] = [uriOf(file), { line: 1, character: 8 }];
+    const uri = uriOf(file);
+    const position = { line: 1, character: 8 };
     const { diffs } = await editor.connection.sendRequest<ApplyPreview>(previewApplyRequest, { uri, position });
     const hover = JSON.stringify(await editor.hover(uri, position));
     for (const text of [(await getLenses(file)).join(), hover, diffs[0]?.after]) expect(text).toMatch(verdict);
@@ -247,7 +248,8 @@ test.each([
       if (before.length > 0) expect((await getSquiggles(file)).map((squiggle) => squiggle.replace(/^\d+: /, ""))).toEqual(before);
     } else if (action === "edit") {
       const next = { replicas: pick([3, 4, 5]), tag: pick([1, 2]) };
-      const [from, to] = [printManifest(name, typed.replicas, typed.tag), printManifest(name, next.replicas, next.tag)];
+      const from = printManifest(name, typed.replicas, typed.tag);
+      const to = printManifest(name, next.replicas, next.tag);
       model.typed = next;
       if (from !== to) await type(file, from, to);
     } else if (action === "save") {

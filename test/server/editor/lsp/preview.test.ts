@@ -26,7 +26,8 @@ async function preview({ editor, request }: TestWorkspace, params: PreviewApplyP
 
 function changedLines({ diffs }: ApplyPreview): readonly string[] {
   return diffs.flatMap((diff) => {
-    const [before, after] = [diff.before.split("\n"), diff.after.split("\n")];
+    const before = diff.before.split("\n");
+    const after = diff.after.split("\n");
     const only = (side: string[], other: string[], sign: string) => side.filter((line) => !other.includes(line)).map((line) => sign + line);
     return [...only(before, after, "-"), ...only(after, before, "+")];
   });

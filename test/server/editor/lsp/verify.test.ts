@@ -209,7 +209,8 @@ test("a save triggers a dry run only with verify.onSave", async () => {
 test("an editor without our commands is offered no lens", async () => {
   const { server } = await start();
   const settings = { cluster: { connect: "auto", kubeconfig: server.kubeconfig() } };
-  const [ours, other] = [await startWire({ settings, connected: [] }), await startWire({ settings })];
+  const ours = await startWire({ settings, connected: [] });
+  const other = await startWire({ settings });
   for (const editor of [ours, other]) toClose.push(() => editor.stop());
   expect([ours.initialized.capabilities.codeLensProvider, other.initialized.capabilities.codeLensProvider]).toEqual([{}, undefined]);
 });

@@ -56,7 +56,8 @@ test.each([
     { annotations: { "kubectl.kubernetes.io/last-applied-configuration": JSON.stringify(createDeployment(1)) } },
   ],
 ])("leaving an edited field of %s to a controller says that it drops the edit", async (_, overlays, liveMetadata) => {
-  const [name, committed] = ["base/web.yaml", toYaml(createDeployment(1))];
+  const name = "base/web.yaml";
+  const committed = toYaml(createDeployment(1));
   const { session, open, ...folder } = startSession({
     ...overlays,
     ".field-ownership.yaml": "paths: [{path: '**', manager: kubectl}]\n",

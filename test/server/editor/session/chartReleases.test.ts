@@ -19,7 +19,8 @@ metadata:
     - {manager: kubectl-edit, operation: Update, apiVersion: v1, fieldsType: FieldsV1, fieldsV1: {"f:data": {"f:color": {}}}}
 data: {color: ${color}}
 `;
-const [prod, dev] = ["shop/values-prod.yaml", "shop/values-dev.yaml"];
+const prod = "shop/values-prod.yaml";
+const dev = "shop/values-dev.yaml";
 const files: Readonly<Record<string, string>> = {
   ".field-ownership.yaml": `paths:\n${entry("prod")}${entry("dev")}`,
   "shop/Chart.yaml": "apiVersion: v2\nname: shop\nversion: 1.0.0\n",

@@ -50,7 +50,8 @@ const repository = {
   "environments/prod.yaml": prod,
   "live/shop.yaml": live,
 };
-const [environment, web] = ["environments/prod.yaml", "shop/templates/web.yaml"];
+const environment = "environments/prod.yaml";
+const web = "shop/templates/web.yaml";
 const settings = { apply: { manager: "helm", with: "server-side" } };
 
 async function told({ session }: SessionFixture, name: string, text: string): Promise<readonly string[]> {

@@ -20,8 +20,10 @@ const by = (tool: "flux" | "argo", name: string): GitOpsObject => ({
 });
 const flux = (name: string, namespace = "ops"): LiveLookupResult =>
   live({ labels: { "kustomize.toolkit.fluxcd.io/name": name, "kustomize.toolkit.fluxcd.io/namespace": namespace } });
-const [a, b] = [by("flux", "a"), by("flux", "b")];
-const [web, api] = [by("argo", "web"), by("argo", "api")];
+const a = by("flux", "a");
+const b = by("flux", "b");
+const web = by("argo", "web");
+const api = by("argo", "api");
 
 test.each<[string, readonly (readonly [GitOpsObject | undefined, LiveLookupResult])[], number | undefined]>([
   [

@@ -6,7 +6,8 @@ import { applyEdits } from "../../../../shared/manifest/applyEdits.ts";
 import { startSession } from "../../../support/session.ts";
 
 const readInput = (name: string): string => readFileSync(`test/data/settling/claim-templates/${name}`, "utf8");
-const [application, manifest] = [readInput("argocd/app.yaml"), readInput("app/all.yaml")];
+const application = readInput("argocd/app.yaml");
+const manifest = readInput("app/all.yaml");
 
 async function listFixes(applicationText: string) {
   const { session, open } = startSession({

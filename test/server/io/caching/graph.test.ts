@@ -5,7 +5,8 @@ import { createGraph, hasSameElements } from "../../../../server/io/caching/grap
 
 test("a derived value is lazy, and recomputed only when a dependency's value changes", () => {
   const { input, derived } = createGraph();
-  const [text, other] = [input("a"), input(1)];
+  const text = input("a");
+  const other = input(1);
   const computed: string[] = [];
   const length = derived(() => text.get().length);
   const doubled = derived(() => {
@@ -43,8 +44,10 @@ test("an equal result does not recompute its dependents", () => {
 
 test("a text edit keeps values that depend on no text fresh", () => {
   const { input, derived } = createGraph();
-  const [text, setting] = [input<string>("a", Object.is, true), input(1)];
-  const [calm, typed] = [derived(() => setting.get()), derived(() => text.get() + setting.get())];
+  const text = input<string>("a", Object.is, true);
+  const setting = input(1);
+  const calm = derived(() => setting.get());
+  const typed = derived(() => text.get() + setting.get());
   for (const one of [calm, typed]) one.get();
   text.set("b");
   expect([calm.isFresh(), typed.isFresh()]).toEqual([true, false]);

@@ -42,7 +42,8 @@ test.each([throttle(0), redirect(302, "/x")])("HTTP $status is repeated ten time
 });
 
 test("a redirect is followed within the origin only", async () => {
-  const [server, other] = [await start(), await start()];
+  const server = await start();
+  const other = await start();
   server.answer("/x", redirect(301, "/gateway/x"));
   server.answer("/gateway/x", ok);
   server.answer("/y", redirect(307, `${other.url}/y`));

@@ -65,7 +65,8 @@ test("after forgetAll(), waiting callers get the old result and new callers a ne
   const memory = createSingleFlightCache<Answer>(() => 1_000, 1);
   const { ask, land, aborted } = numbered(memory);
   const leaving = new AbortController();
-  const [old, left] = [ask(), ask(leaving.signal)];
+  const old = ask();
+  const left = ask(leaving.signal);
   memory.evictAll();
   const fresh = ask();
   leaving.abort();

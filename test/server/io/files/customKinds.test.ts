@@ -158,7 +158,8 @@ test("explicit CRDs disable the workspace search", async () => {
   const found = async (more: Partial<WorkspaceFilesOptions>): Promise<string | undefined> => {
     const files = createWorkspaceFiles({ roots: [root], liveGlobs: [], ...more });
     await files.refreshCustomKinds();
-    const [apiVersion, kind] = ["shop.example.org/v1", "Gadget"];
+    const apiVersion = "shop.example.org/v1";
+    const kind = "Gadget";
     return listTypeOf(files.findKindInExplicitCrds(apiVersion, kind) ?? (await files.findCustomKind(apiVersion, kind)));
   };
   expect(await found({})).toBe("atomic");

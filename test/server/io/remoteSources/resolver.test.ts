@@ -110,7 +110,8 @@ describe("files and the cache", () => {
   test("eviction removes the least recently used entry and abandoned downloads, but nothing in use", async () => {
     const { open, cache } = await setUp();
     const resolve = open({ limits: { maxCacheBytes: 2 * 4096 } });
-    const [a, b] = [pathOf(await resolve("a")), pathOf(await resolve("b"))];
+    const a = pathOf(await resolve("a"));
+    const b = pathOf(await resolve("b"));
     expect(await resolve("c")).toMatchObject(missing(/cache is full/));
     mkdirSync(`${cache}/tmp/killed`);
     for (const [time, folder] of [path.dirname(b), path.dirname(a), `${cache}/tmp/killed`].entries()) utimesSync(folder, time, time);

@@ -37,7 +37,8 @@ async function start() {
 
 test("a field that is located on demand has the source that a full trace gives it", async () => {
   const render = await start();
-  const [full, lazy] = [await render(definition), await render(definition, { trace: "fields" })];
+  const full = await render(definition);
+  const lazy = await render(definition, { trace: "fields" });
   const omitted = [...(full?.sources ?? [])].filter(([pointer]) => !lazy?.sources.has(pointer));
   expect(omitted).toHaveLength(9);
   expect(omitted.map(([pointer]) => [pointer, lazy?.locateInSchema?.(pointer)])).toEqual(omitted);

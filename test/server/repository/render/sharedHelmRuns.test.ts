@@ -67,7 +67,8 @@ test("a caller that waits for a run which fails runs Helm itself", async () => {
 });
 
 test("an aborted caller stops waiting for another's run", async () => {
-  const [runs, controller] = [createSharedHelmRuns(), new AbortController()];
+  const runs = createSharedHelmRuns();
+  const controller = new AbortController();
   void reuseOrRun(runs, command, () => new Promise(() => undefined), undefined);
   const result = reuseOrRun(runs, command, async () => createFailedStartResult("ABORT_ERR"), controller.signal);
   controller.abort();

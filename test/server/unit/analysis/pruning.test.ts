@@ -47,7 +47,9 @@ async function told({ session }: SessionFixture, name: string, text: string): Pr
   return found.map(({ range, severity }) => `${name} ${text.slice(range.start, range.end)}: ${severity}`);
 }
 
-const [deleted, kept, renamed] = [[`${home} resources: warning`], [`${home} resources: information`], [`${web} name: warning`]];
+const deleted = [`${home} resources: warning`];
+const kept = [`${home} resources: information`];
+const renamed = [`${web} name: warning`];
 
 test.each<[string, Tree, readonly string[]]>([
   ["Flux prunes", byFlux(), deleted],

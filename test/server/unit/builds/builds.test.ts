@@ -221,7 +221,8 @@ test("an edited value updates the finding without waiting for a rebuild", async 
 
 test("a removed line is reported after the debounce", async () => {
   const data = (...lines: readonly string[]): string => `apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: one\ndata:\n${lines.join("")}`;
-  const [whole, shorter] = [data("  a: x\n", "  b: x\n"), data("  a: x\n")];
+  const whole = data("  a: x\n", "  b: x\n");
+  const shorter = data("  a: x\n");
   const fields = '{"f:data": {"f:a": {}, "f:b": {}}}';
   const record = `{manager: ci, operation: Apply, apiVersion: v1, fieldsType: FieldsV1, fieldsV1: ${fields}}`;
   const files = {
@@ -285,7 +286,8 @@ const labelled = (name: string): string =>
   );
 
 test("the menu finds a field-manager comment in the source file, not in the rendered text", async () => {
-  const [commented, kustomization] = [`# The shop.\n# field-manager: ci\n${deployment}`, "namespace: shop\nresources: [web.yaml]\n"];
+  const commented = `# The shop.\n# field-manager: ci\n${deployment}`;
+  const kustomization = "namespace: shop\nresources: [web.yaml]\n";
   const it = startSession({ "app/kustomization.yaml": kustomization, "app/web.yaml": commented });
   const position = { line: 1, character: 0 };
   it.open("app/web.yaml", commented);

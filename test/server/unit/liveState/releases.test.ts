@@ -26,7 +26,8 @@ const live = (name: string, helmAt: string, editedAt: string) => {
 };
 
 test("reading a release makes removals certain for all its open objects, until Helm writes again", async () => {
-  let [helmAt, editedAt] = ["2026-01-01T00:00:00Z", "2026-01-01T01:00:00Z"];
+  let helmAt = "2026-01-01T00:00:00Z";
+  let editedAt = "2026-01-01T01:00:00Z";
   const played = liveCluster(
     ({ name }) => live(name, helmAt, editedAt),
     () => undefined,

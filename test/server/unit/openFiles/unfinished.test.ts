@@ -19,7 +19,8 @@ async function start(text = manifest) {
   const { session, open } = startSession({}, { cluster, keepsFresh: true, now: () => now });
   open("web.yaml", text);
   await session.waitForLiveReads("web.yaml");
-  let [current, version] = [text, 1];
+  let current = text;
+  let version = 1;
   const at = (word: string): number => current.indexOf(word);
   return {
     session,
@@ -56,7 +57,8 @@ test.each([
 ])("%s: findings, hovers and status stay, with no fixes", async (_, from, to) => {
   const one = await start();
   expect(await one.marked()).toEqual(["apply-conflict replicas"]);
-  const [hover, status] = [await one.hoverAt("replicas"), await one.status()];
+  const hover = await one.hoverAt("replicas");
+  const status = await one.status();
   expect(await one.fixes()).not.toEqual([]);
   one.change(from, to);
   expect(await one.marked()).toEqual(["apply-conflict replicas"]);

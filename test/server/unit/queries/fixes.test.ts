@@ -40,7 +40,8 @@ const configMap = (name: string, data: string): string =>
   `apiVersion: v1\nkind: ConfigMap\nmetadata: {name: ${name}, namespace: shop}\ndata:\n${data}`;
 
 test("fix all edits each affected document and leaves the others unchanged", async () => {
-  const [odd, plain] = ["  a: 1 # first\n  b: yes\n  c: ours\n", "  a: ours # first\n  b: ours\n"];
+  const odd = "  a: 1 # first\n  b: yes\n  c: ours\n";
+  const plain = "  a: ours # first\n  b: ours\n";
   const text = [configMap("one", odd), configMap("two", plain), configMap("three", odd)].join("---\n");
   const all = await sessionWith(text).getFixAll("a.yaml", true);
   expect(all?.title).toBe("Fix all that is safe (4 findings)");

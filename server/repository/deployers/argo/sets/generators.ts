@@ -226,7 +226,8 @@ const listNonHiddenFolders = memoize((files: readonly string[]): readonly string
 });
 
 function buildPathParameters(folder: string, filename: string | undefined, usesGoTemplate: boolean): Value {
-  const [segments, basename] = [folder.split("/"), path.posix.basename(folder)];
+  const segments = folder.split("/");
+  const basename = path.posix.basename(folder);
   const nameParameters = {
     basename,
     basenameNormalized: normalizeName(basename),
@@ -242,7 +243,8 @@ function buildPathParameters(folder: string, filename: string | undefined, usesG
 
 function matchesSelector(labels: ReadonlyMap<string, string>, selector: Value): boolean {
   const matchesExpression = (expression: Value): boolean => {
-    const [value, operator] = [labels.get(stringAt(expression, "key") ?? ""), stringAt(expression, "operator")];
+    const value = labels.get(stringAt(expression, "key") ?? "");
+    const operator = stringAt(expression, "operator");
     if (operator === "Exists" || operator === "DoesNotExist") return (value !== undefined) === (operator === "Exists");
     return (value !== undefined && stringsAt(expression, "values").includes(value)) === (operator === "In");
   };

@@ -30,7 +30,8 @@ interface TemplateAction {
 type VariableScope = Map<string, Value>;
 
 const unsupportedTemplateError = new Error("the template cannot be evaluated");
-const [maxBlockDepth, maxActionLength] = [32, 1_000];
+const maxBlockDepth = 32;
+const maxActionLength = 1_000;
 
 /** The words that are valid as a whole action: keywords, and the functions of Go and Sprig that need no argument. */
 const bareWords: ReadonlySet<string> = new Set([

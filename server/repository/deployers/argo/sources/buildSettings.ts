@@ -18,7 +18,8 @@ const noLoadRestrictionsPattern = /--load[-_]restrictor[= ](?:LoadRestrictionsNo
 /** The nesting limit of the settings search, deep enough for a ConfigMap in a subchart's values in a HelmRelease. */
 const maxSearchDepth = 10;
 const maxVisitedValues = 100_000;
-const [maxCommandWords, maxWordLength] = [10, 200];
+const maxCommandWords = 10;
+const maxWordLength = 200;
 
 /** Reads argocd-cm, ConfigManagementPlugins and the values of Argo CD's chart, wherever in a file they are nested. */
 export function readBuildSettings(text: string): readonly DeployerSetting[] {

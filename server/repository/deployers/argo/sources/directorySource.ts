@@ -19,9 +19,11 @@ import type { SourceRenderRequest } from "./source.ts";
 const maxExpandedYamlValues = 1_000_000;
 
 export async function renderDirectorySource({ source, workspace }: SourceRenderRequest, { folder, top }: SourceFolder): Promise<Rendering> {
-  const [directoryOptions, pathField] = [fieldAt(source, "directory"), fieldAt(source, "path") ?? source];
+  const directoryOptions = fieldAt(source, "directory");
+  const pathField = fieldAt(source, "path") ?? source;
   refuseUnknownOptions(directoryOptions, "source.directory", ["recurse", "include", "exclude", "jsonnet"]);
-  const [includeGlob, excludeGlob] = [readGlob(fieldAt(directoryOptions, "include")), readGlob(fieldAt(directoryOptions, "exclude"))];
+  const includeGlob = readGlob(fieldAt(directoryOptions, "include"));
+  const excludeGlob = readGlob(fieldAt(directoryOptions, "exclude"));
   const textsByFile = new Map<string, string>();
   const objects: RenderedObject[] = [];
   const gaps: RenderProblem[] = [];

@@ -46,11 +46,13 @@ export async function renderHelmSource(request: SourceRenderRequest, folder: Sou
       "its release name depends on a generator",
       "Set helm.releaseName, or connect to the cluster that runs Argo CD",
     );
-  const [valuesObjectField, valuesTextField] = [fieldAt(helmField, "valuesObject"), fieldAt(helmField, "values")];
+  const valuesObjectField = fieldAt(helmField, "valuesObject");
+  const valuesTextField = fieldAt(helmField, "values");
   const inlineValues =
     isMap(valuesObjectField?.value) || valuesTextField === undefined ? [valuesObjectField] : parseEmbeddedYaml(valuesTextField);
   const parameters = readHelmParameters(request);
-  const [kubeVersion, apiVersions] = [stringAt(helmOptions, "kubeVersion"), stringsAt(helmOptions, "apiVersions")];
+  const kubeVersion = stringAt(helmOptions, "kubeVersion");
+  const apiVersions = stringsAt(helmOptions, "apiVersions");
   return workspace.renderChart({
     ...locateChart(request, folder),
     name: releaseName,
@@ -101,7 +103,8 @@ function readHelmParameters({ application, source, workspace }: SourceRenderRequ
 async function readFileParameters(request: SourceRenderRequest, folder: SourceFolder | undefined): Promise<readonly ValuesSource[]> {
   const values: ValuesSource[] = [];
   for (const parameter of itemsAt(request.source, "helm", "fileParameters")) {
-    const [name, pathField] = [stringAt(parameter.value, "name") ?? "", fieldAt(parameter, "path") ?? parameter];
+    const name = stringAt(parameter.value, "name") ?? "";
+    const pathField = fieldAt(parameter, "path") ?? parameter;
     const location = await locateValuesFile(pathField, request, folder);
     const fileText = location && (await request.workspace.readText(location.file, location.top, pathField));
     const deployedText = location && fileText !== undefined ? await request.workspace.toDeployedText(location.file, fileText) : undefined;

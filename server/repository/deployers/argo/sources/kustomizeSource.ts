@@ -44,7 +44,8 @@ export async function renderKustomizeSource(
     attachTemplateLocations(field, expandBuildVariables(String(field.value), source.value, application.value));
   const expandMapValues = (map: LocatedValue | undefined): LocatedValue | undefined =>
     map && assembleLocatedMap(new Map([...getFields(map)].map(([key, field]) => [key, expandVariables(field)])), map);
-  const [labels, annotations] = [expandMapValues(fieldAt(options, "commonLabels")), fieldAt(options, "commonAnnotations")];
+  const labels = expandMapValues(fieldAt(options, "commonLabels"));
+  const annotations = fieldAt(options, "commonAnnotations");
   const labelEntry =
     labels &&
     assembleLocatedMap(

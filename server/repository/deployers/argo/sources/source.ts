@@ -20,7 +20,8 @@ export interface SourceRenderRequest {
 
 /** Returns an Application's sources. `spec.sources` takes precedence over `spec.source`. */
 export function listSources(application: Value): readonly Value[] {
-  const [sources, source] = [listAt(application, "spec", "sources"), valueAt(application, "spec", "source")];
+  const sources = listAt(application, "spec", "sources");
+  const source = valueAt(application, "spec", "source");
   return sources.length > 0 || !isMap(source) ? sources : [source];
 }
 

@@ -8,13 +8,16 @@ interface CronField {
 export type CronSchedule = Readonly<Record<"minute" | "hour" | "day" | "month" | "weekday", CronField>>;
 
 const maxScheduleLength = 1_000;
-const [minuteMs, dayMs] = [60_000, 86_400_000];
+const minuteMs = 60_000;
+const dayMs = 86_400_000;
 
 /** Undefined if Go rejects it, as it does 7 for Sunday, a range that wraps around, and `L`. */
 export function parseCronSchedule(text: string): CronSchedule | undefined {
   const fields = text.length > maxScheduleLength ? [] : text.trim().toLowerCase().split(/\s+/);
   if (fields.length !== 5) return undefined;
-  const [minute, hour, day] = [parseField(fields[0], 0, 59), parseField(fields[1], 0, 23), parseField(fields[2], 1, 31)];
+  const minute = parseField(fields[0], 0, 59);
+  const hour = parseField(fields[1], 0, 23);
+  const day = parseField(fields[2], 1, 31);
   const month = parseField(fields[3], 1, 12, "jan feb mar apr may jun jul aug sep oct nov dec".split(" "));
   const weekday = parseField(fields[4], 0, 6, "sun mon tue wed thu fri sat".split(" "));
   return minute && hour && day && month && weekday && { minute, hour, day, month, weekday };
@@ -26,7 +29,8 @@ function parseField(text: string | undefined, min: number, max: number, names: r
   let isWildcard = false;
   for (const range of text?.split(",").filter(Boolean) ?? []) {
     const [match, first, last, stepText] = /^(?:[*?]|(\w+)(?:-(\w+))?)(?:\/(\d+))?$/.exec(range) ?? [];
-    const [start, step] = [first === undefined ? min : toNumber(first), Number(stepText ?? 1)];
+    const start = first === undefined ? min : toNumber(first);
+    const step = Number(stepText ?? 1);
     const end = last !== undefined ? toNumber(last) : first === undefined || stepText !== undefined ? max : start;
     if (match === undefined || start < min || end > max || start > end || step === 0) return undefined;
     for (let value = start; value <= end; value += step) values.add(value);
@@ -40,7 +44,8 @@ export function findNextRun({ minute, hour, day, month, weekday }: CronSchedule,
   const minutesOfDay = [...hour.values].flatMap((hours) => [...minute.values].map((minutes) => hours * 60 + minutes)).sort((a, b) => a - b);
   const lastYear = new Date(from).getUTCFullYear() + 5;
   for (const date = new Date(from - (((from % dayMs) + dayMs) % dayMs)); date.getUTCFullYear() <= lastYear; date.setTime(+date + dayMs)) {
-    const [isDay, isWeekday] = [day.values.has(date.getUTCDate()), weekday.values.has(date.getUTCDay())];
+    const isDay = day.values.has(date.getUTCDate());
+    const isWeekday = weekday.values.has(date.getUTCDay());
     const matchesDay = day.isWildcard || weekday.isWildcard ? isDay && isWeekday : isDay || isWeekday;
     if (!matchesDay || !month.values.has(date.getUTCMonth() + 1)) continue;
     const minutes = minutesOfDay.find((candidate) => +date + candidate * minuteMs > from);

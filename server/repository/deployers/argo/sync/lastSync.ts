@@ -65,7 +65,8 @@ function keepIgnoredFields(generated: Value, live: Value, selectors: readonly Fi
 /** Copies a field, or its absence. */
 function copyField(target: Value, source: Value | undefined, [key, ...remainingKeys]: readonly string[]): Value {
   if (key === undefined || !isMap(target)) return target;
-  const [child, sourceChild] = [target.get(key), valueAt(source, key)];
+  const child = target.get(key);
+  const sourceChild = valueAt(source, key);
   if (remainingKeys.length > 0 && child === undefined && !isMap(sourceChild)) return target;
   return withEntry(target, key, remainingKeys.length === 0 ? sourceChild : copyField(child ?? new Map(), sourceChild, remainingKeys));
 }

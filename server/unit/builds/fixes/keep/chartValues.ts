@@ -193,7 +193,8 @@ function listWritesInto(keys: KeyPath, current: Value, below: FieldPath, live: V
   // Helm replaces a list, so the items that the chart or another values file gives are repeated.
   const asList = [{ keys, value: [...(isList(current) ? current : []), ...items] }];
   const asMap = items.flatMap((item) => {
-    const [name, value] = [stringAt(item, "name"), valueAt(item, "value")];
+    const name = stringAt(item, "name");
+    const value = valueAt(item, "value");
     return name === undefined || value === undefined ? [] : [{ keys: [...keys, name], value }];
   });
   return [

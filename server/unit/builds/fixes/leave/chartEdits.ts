@@ -21,10 +21,12 @@ export function listValueEdits(field: RenderedField, release: Release): readonly
     .flatMap(({ keys, value: switchValue }): readonly CandidateEdit[] => {
       // kubectl and kustomize may drop a null from a HelmRelease or an Application before Helm sees it.
       const value = switchValue === null && unit.deployer !== undefined && (location?.keys.length ?? 0) > 0 ? "" : switchValue;
-      const [key, valueText] = [keys.join("."), JSON.stringify(value)];
+      const key = keys.join(".");
+      const valueText = JSON.stringify(value);
       const chartValue = `${key}: ${valueText}`;
       if (location === undefined) {
-        const [instruction, helmFlag] = [`set ${chartValue} in your values`, `--set-json=${key}=${valueText}`];
+        const instruction = `set ${chartValue} in your values`;
+        const helmFlag = `--set-json=${key}=${valueText}`;
         return unit.deployer === undefined ? [{ chartValue, instruction, texts: new Map(), helmFlag }] : [];
       }
       const texts = setChartValue(field, new Map(), location, keys, value);
@@ -35,7 +37,8 @@ export function listValueEdits(field: RenderedField, release: Release): readonly
 /** Deletes the field's own value, which is enough if a template copies its map and no other file sets it. */
 export function listValueRemovals(field: RenderedField, release: Release): readonly CandidateEdit[] {
   const { unit, source, name } = field;
-  const [keys, location] = [source?.chartValue?.path, locateReleaseValues(unit, release)];
+  const keys = source?.chartValue?.path;
+  const location = locateReleaseValues(unit, release);
   if (location === undefined || keys?.at(-1) !== name || source?.file !== location.file) return [];
   const { file, offset } = location;
   const texts = editFile(unit, new Map(), file, (text) => removeValueFromYamlText(text, offset, [...location.keys, ...keys]));
@@ -155,7 +158,8 @@ function removeLines(text: string, { start, end }: Range): string {
 }
 
 function addCondition(text: string, { start, end }: Range, condition: string): string {
-  const [lines, newline] = [text.slice(start, end), detectNewline(text)];
+  const lines = text.slice(start, end);
+  const newline = detectNewline(text);
   const indent = lines.slice(0, lines.search(/\S/));
   const block = [`${indent}{{- if ${condition} }}`, lines.trimEnd(), `${indent}{{- end }}`].join(newline);
   return text.slice(0, start) + block + newline + text.slice(end);

@@ -55,7 +55,8 @@ function listValueLocations({ unit, source }: RenderedField, texts: TextsByPath)
 
 /** Whether a template may read the value: as a field, by `index`, or as part of its parent map. */
 function namesValue(template: string, keys: readonly string[]): boolean {
-  const [name, parentName] = [keys.at(-1), keys.at(-2)];
+  const name = keys.at(-1);
+  const parentName = keys.at(-2);
   const parentUses = parentName === undefined ? [] : [" ", ")", "}"].map((end) => `.${parentName}${end}`);
   return [`.${name}`, `"${name}"`, ...parentUses].some((use) => template.includes(use));
 }

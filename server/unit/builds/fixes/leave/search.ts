@@ -171,9 +171,11 @@ function findOtherChange(
         ...[[path], samePaths].map((paths) => withoutFields(object.value, paths, snapshot.kind.type)),
         withValueAtKeyPath(object.value, keys.slice(0, -1), emptiedParent),
       ];
-  const [before, after] = [indexObjects(unit), indexObjects(edited)];
+  const before = indexObjects(unit);
+  const after = indexObjects(edited);
   const changedId = [...new Set([...before.keys(), ...after.keys()])].find((id) => {
-    const [oldObject, newObject] = [before.get(id), after.get(id)];
+    const oldObject = before.get(id);
+    const newObject = after.get(id);
     if (oldObject === undefined || newObject === undefined) return true;
     return !(oldObject === object ? expectedValues : [oldObject.value]).some((value) => equalValues(value, newObject.value));
   });
